@@ -47,6 +47,9 @@ public final class AgentMain {
     }
 
     public static void main(String[] arguments) {
+        // By default Java starts programs through a helper, which an update of Java replaces with
+        // one that rejects this JVM.
+        System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
         // The launcher replaces LC_ALL=C for the JVM alone; initdb and callbacks get the original.
         String locale = System.getProperty("tamada.lc_all");
         if (locale != null && !ProcessState.setVariable("LC_ALL", locale)) {

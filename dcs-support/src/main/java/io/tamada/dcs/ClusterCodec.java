@@ -62,6 +62,10 @@ public final class ClusterCodec {
         if (acknowledged != null) {
             out.put("acknowledged_lsn", acknowledged.value());
         }
+        MemberName author = status.author();
+        if (author != null) {
+            out.put("written_by", author.value());
+        }
         if (status.lineage().isKnown()) {
             out.put("lineage", status.lineage().toString());
         }

@@ -44,7 +44,8 @@ final class StatusCodec {
                                 Lineage.parse(in.text("lineage")),
                                 reservation(in)),
                         in.word("current_site"))
-                .withAcknowledged(in.position("acknowledged_lsn"));
+                .withAcknowledged(in.position("acknowledged_lsn"))
+                .withAuthor(ClusterCodec.name(in.text("written_by")));
     }
 
     private static ClusterStatus.@Nullable Reservation reservation(Fields in) {

@@ -152,6 +152,15 @@ class ClusterCodecTest {
         }
 
         @Test
+        void names_its_author_beside_the_slots() {
+            String text = "{\"optime\":9,\"slots\":{\"a\":7},\"written_by\":\"n1\"}";
+            ClusterStatus status = understood("status", text).status();
+            assertThat(status.author()).hasToString("n1");
+            assertThat(status.slotPositions()).containsOnlyKeys("a");
+            assertThat(ClusterCodec.encode(new DcsEntry.Status(status))).isEqualTo(text);
+        }
+
+        @Test
         void may_be_a_bare_number() {
             assertThat(understood("status", "50331744").status())
                     .isEqualTo(ClusterStatus.UNKNOWN.withOptime(Lsn.of(50331744)));

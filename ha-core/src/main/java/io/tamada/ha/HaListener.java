@@ -1,7 +1,7 @@
 package io.tamada.ha;
 
-/// Receives events in order on the engine thread, and must return immediately. Exceptions are
-/// logged and ignored.
+/// Receives events in order and one at a time, on a thread of the engine, and must return
+/// immediately. Exceptions are logged and ignored.
 @FunctionalInterface
 public interface HaListener {
 

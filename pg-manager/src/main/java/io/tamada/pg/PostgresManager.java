@@ -18,6 +18,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
@@ -39,6 +40,7 @@ import io.tamada.pg.health.PositionProbe;
 import io.tamada.pg.health.ServerReadBack;
 import io.tamada.pg.health.ServerStateProbe;
 import io.tamada.pg.health.StandbyWatch;
+import io.tamada.pg.process.Background;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.ServerRecord;
@@ -50,6 +52,7 @@ import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.PromotionCheckpoint;
 import io.tamada.pg.server.PublishedAddress;
+import io.tamada.pg.server.RoleCallbacks;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.Tasks;
@@ -97,8 +100,10 @@ public final class PostgresManager implements PostgresControl {
     private final ServerRuntimeState memory = new ServerRuntimeState();
     private final KeptSession session = new KeptSession(this::openSession);
     private final Changes changes = new Changes();
-    private final StandbyWatch standbys = new StandbyWatch(session, changes);
+    private final Background background;
+    private final StandbyWatch standbys;
     private final Callbacks callbacks = new Callbacks(runner);
+    private final RoleCallbacks roles = new RoleCallbacks(callbacks, memory);
     private final StorageProbe storage;
     private final MissingWalDetector walDetector;
     private final ServerStateProbe look;
@@ -114,7 +119,7 @@ public final class PostgresManager implements PostgresControl {
     private final SlotProof slotProof = new SlotProof();
     private final DivergenceCheck divergence;
     private final LocalLineage lineage = new LocalLineage();
-    private final OriginFile origin = new OriginFile();
+    private final OriginFile origin;
     private final TargetTimeline target;
     private final Tasks tasks;
     private final Delivery delivery;
@@ -154,33 +159,37 @@ public final class PostgresManager implements PostgresControl {
         this.effective = effective.orElse(this::overDynamic);
         this.time = time;
         local = settings;
+        background = new Background(time);
+        standbys = new StandbyWatch(background, session, changes);
+        origin = new OriginFile(background);
         firstLocation = DataLocation.of(settings.dataDir);
         instance = new PostgresInstance(settings, runner, session);
         storage =
                 new StorageProbe(
-                        time,
+                        background,
                         memory,
                         () -> instance.data,
                         this::detachment,
                         changes::notifyListeners,
                         this::maintainFiles);
-        walDetector = new MissingWalDetector(time, changes);
+        walDetector = new MissingWalDetector(background, changes);
         look = new ServerStateProbe(time, memory, changes, walDetector, slotProof);
-        health = new HealthWatch(time, memory, walDetector, changes, () -> instance);
+        health = new HealthWatch(background, memory, walDetector, changes, () -> instance);
 
-        checkpoint = new PromotionCheckpoint(time, changes);
-        target = new TargetTimeline(time);
-        configuration = new Configuration(time, memory, callbacks, target, changes, () -> instance);
+        checkpoint = new PromotionCheckpoint(background, changes);
+        target = new TargetTimeline(background);
+        configuration =
+                new Configuration(background, memory, callbacks, target, changes, () -> instance);
         source = new ReplicationSource(configuration, memory, callbacks);
-        synchronousNames = new SynchronousNames(configuration, memory, callbacks);
-        readBack = new ServerReadBack(time, configuration::editedFiles);
+        synchronousNames = new SynchronousNames(background, configuration, memory, callbacks);
+        readBack = new ServerReadBack(background, configuration::editedFiles);
         slots = new ReplicationSlots();
         divergence = new DivergenceCheck(memory);
-        delivery = new Delivery(time, configuration::releaseWal);
-        archive = new ArchiveCheck(time);
+        delivery = new Delivery(background, configuration::releaseWal);
+        archive = new ArchiveCheck(background);
         tasks =
                 new Tasks(
-                        time,
+                        background,
                         memory,
                         configuration,
                         changes,
@@ -218,15 +227,12 @@ public final class PostgresManager implements PostgresControl {
     }
 
     /// Periodic file maintenance. Runs on the thread of the storage probe.
-    private void maintainFiles() {
+    private void maintainFiles() throws InterruptedException {
         PostgresInstance now = instance;
         ServerLog.bound(now.serverLog());
         lineage.save(now);
-        try {
-            configuration.recheck(now);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        memory.hostFaults.checkPrograms(runner);
+        configuration.recheck(now);
     }
 
     /// Sets the last known dynamic configuration. Call this before the engine starts, so that a
@@ -401,8 +407,16 @@ public final class PostgresManager implements PostgresControl {
     }
 
     @Override
-    public boolean hasAsynchronousDefaults() {
-        return look.hasAsynchronousDefaults();
+    public PostgresFacts facts() {
+        return PostgresFacts.builder(this)
+                .asynchronousDefaults(look.hasAsynchronousDefaults())
+                .hostFault(memory.hostFaults.current(time.nanos()))
+                .build();
+    }
+
+    @Override
+    public void announceRole(boolean leads) {
+        roles.announce(instance.settings, leads);
     }
 
     @Override
@@ -440,6 +454,7 @@ public final class PostgresManager implements PostgresControl {
                         memory.taskProblems.current(),
                         checkpoint.problems(),
                         readBack.problems(),
+                        background.problems(),
                         delivery.problems(),
                         archive.problems(),
                         configuration.problems(),
@@ -605,9 +620,10 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public void close() {
+        background.close();
         configuration.close();
         delivery.close();
-        standbys.close();
+
         storage.close();
         changes.close();
         checkpoint.close();

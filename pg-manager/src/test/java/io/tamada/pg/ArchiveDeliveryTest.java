@@ -13,6 +13,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.archive.ArchiveCheck;
 import io.tamada.pg.archive.Spool;
+import io.tamada.pg.process.Background;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.testkit.ManualTime;
@@ -243,7 +244,7 @@ class ArchiveDeliveryTest extends ServerFixture {
         promote(two);
         awaitArchived(two, fill(two, 1));
         ManualTime time = new ManualTime();
-        ArchiveCheck check = new ArchiveCheck(time);
+        ArchiveCheck check = new ArchiveCheck(new Background(time));
         PostgresInstance instance = two.site();
         BiFunction<LocalPostgres, Integer, List<Problem>> problems =
                 (seen, confirmed) -> {

@@ -6,6 +6,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.health.ServerReadBack;
+import io.tamada.pg.process.Background;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Certificates;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerReadBackTest extends ServerFixture {
 
     private final ManualTime time = new ManualTime();
-    private final ServerReadBack readBack = new ServerReadBack(time, List::of);
+    private final ServerReadBack readBack = new ServerReadBack(new Background(time), List::of);
 
     /// Returns the messages once exactly these codes are reported.
     private String await(TestServer server, PostgresInstance instance, String... codes) {
@@ -169,7 +170,7 @@ class ServerReadBackTest extends ServerFixture {
         assertThat(await(server, instance, "archiving_failed", "slot_retains_wal"))
                 .contains("fails at 0000", "forgotten");
         awaitAsynchronous(server, instance);
-        assertThat(server.manager.hasAsynchronousDefaults()).isFalse();
+        assertThat(server.manager.facts().asynchronousDefaults()).isFalse();
         set(server, "archive_command = 'true'");
         server.sql("SELECT pg_drop_replication_slot('forgotten')");
         server.sql("ALTER ROLE repl SET synchronous_commit = off");
@@ -182,7 +183,7 @@ class ServerReadBackTest extends ServerFixture {
             await(server, instance, "commits_blocked", "commits_waiting");
         }
         awaitAsynchronous(server, instance, "a role");
-        assertThat(server.manager.hasAsynchronousDefaults()).isTrue();
+        assertThat(server.manager.facts().asynchronousDefaults()).isTrue();
         set(server, "synchronous_standby_names = ''");
         commit.join();
         await(server, instance);

@@ -3,6 +3,7 @@ package io.tamada.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.StorageFault;
+import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
@@ -39,7 +40,7 @@ class StorageProbeTest {
 
     private static StorageProbe probe(DataDirectory data, Runnable changed) {
         return new StorageProbe(
-                TestServer.TIME,
+                new Background(TestServer.TIME),
                 new ServerRuntimeState(),
                 () -> data,
                 () -> null,

@@ -26,7 +26,10 @@ record Layout(String prefix, boolean endpoints) {
     private static final List<String> SYNC = List.of("leader", "quorum", "sync_standby");
     private static final List<String> FAILOVER =
             List.of("leader", "member", "scheduled_at", "max_gap", "site");
-    private static final String ACKNOWLEDGED = "acknowledged_lsn";
+
+    /// The fields of the status that hold only for the `optime` that they were written with.
+    private static final List<String> DATED = List.of("acknowledged_lsn", "written_by");
+
     private static final List<String> STATUS =
             List.of(
                     "optime",
@@ -36,7 +39,8 @@ record Layout(String prefix, boolean endpoints) {
                     "reserved_timeline",
                     "reserved_by",
                     "current_site",
-                    ACKNOWLEDGED);
+                    "acknowledged_lsn",
+                    "written_by");
 
     /// The object that holds an entry.
     String object(DcsKey.Single key) {
@@ -60,8 +64,8 @@ record Layout(String prefix, boolean endpoints) {
             }
             case STATUS -> {
                 Map<String, @Nullable String> all = apart(STATUS, text);
-                all.computeIfPresent(
-                        ACKNOWLEDGED, (_, position) -> position + writtenAt(all.get("optime")));
+                String current = writtenAt(all.get("optime"));
+                DATED.forEach(name -> all.computeIfPresent(name, (_, value) -> value + current));
                 yield all;
             }
             case SYNC -> apart(SYNC, text);
@@ -69,8 +73,8 @@ record Layout(String prefix, boolean endpoints) {
         };
     }
 
-    /// Patroni and earlier releases leave an annotation that they do not know as it is. The
-    /// acknowledged position therefore names its `optime`, and is void with any other.
+    /// Patroni and earlier releases leave an annotation that they do not know as it is. A dated
+    /// field therefore names its `optime`, and is void with any other.
     private static String writtenAt(@Nullable String optime) {
         return "@" + optime;
     }
@@ -145,12 +149,14 @@ record Layout(String prefix, boolean endpoints) {
             }
         }
         String current = writtenAt(fields.get("optime"));
-        fields.computeIfPresent(
-                ACKNOWLEDGED,
-                (_, text) ->
-                        text.endsWith(current)
-                                ? text.substring(0, text.length() - current.length())
-                                : null);
+        for (String name : DATED) {
+            fields.computeIfPresent(
+                    name,
+                    (_, text) ->
+                            text.endsWith(current)
+                                    ? text.substring(0, text.length() - current.length())
+                                    : null);
+        }
         return fields.isEmpty() ? null : Json.compact(fields);
     }
 

@@ -99,16 +99,21 @@ class LayoutTest {
     }
 
     @Test
-    void the_acknowledged_position_ends_when_patroni_publishes_another_optime() {
+    void the_acknowledged_position_and_the_author_end_when_patroni_publishes_another_optime() {
         Map<String, String> stored = new HashMap<>();
         ENDPOINTS
-                .annotations(DcsKey.Single.STATUS, "{\"optime\":9,\"acknowledged_lsn\":5}")
+                .annotations(
+                        DcsKey.Single.STATUS,
+                        "{\"optime\":9,\"acknowledged_lsn\":5,\"written_by\":\"a\"}")
                 .forEach((name, text) -> stored.compute(name, (_, _) -> text));
         assertThat(view(object("demo", stored)).status().acknowledged()).isEqualTo(Lsn.of(5));
+
+        assertThat(view(object("demo", stored)).status().author()).hasToString("a");
 
         stored.put("optime", "19");
         ClusterView view = view(object("demo", stored));
         assertThat(view.status().acknowledged()).isNull();
+        assertThat(view.status().author()).isNull();
         assertThat(view.problems()).isEmpty();
     }
 

@@ -33,6 +33,7 @@ public record ClusterStatus(
     public static final ClusterStatus UNKNOWN = new ClusterStatus(Lsn.ZERO, Map.of(), Set.of());
 
     private static final String ACKNOWLEDGED = "commits/acknowledged";
+    private static final String AUTHOR = "author/";
 
     public ClusterStatus {
         slots =
@@ -70,8 +71,27 @@ public record ClusterStatus(
         return new ClusterStatus(optime, all, retainSlots, lineage, reservation);
     }
 
+    /// Returns the primary that wrote this status; null if it is unknown.
+    public @Nullable MemberName author() {
+        return slots.keySet().stream()
+                .filter(name -> name.startsWith(AUTHOR))
+                .findFirst()
+                .map(name -> MemberName.of(name.substring(AUTHOR.length())))
+                .orElse(null);
+    }
+
+    /// Returns a copy with another [#author]; null for none.
+    public ClusterStatus withAuthor(@Nullable MemberName primary) {
+        Map<String, Lsn> all = new TreeMap<>(slots);
+        all.keySet().removeIf(name -> name.startsWith(AUTHOR));
+        if (primary != null) {
+            all.put(AUTHOR + primary, Lsn.ZERO);
+        }
+        return new ClusterStatus(optime, all, retainSlots, lineage, reservation);
+    }
+
     /// Returns the entries of [#slots] that are replication slots.
     public Map<String, Lsn> slotPositions() {
-        return Sites.withCurrent(withAcknowledged(null), null).slots;
+        return Sites.withCurrent(withAcknowledged(null).withAuthor(null), null).slots;
     }
 }

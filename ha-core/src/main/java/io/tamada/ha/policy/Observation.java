@@ -6,6 +6,7 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.HostFault;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MissingWal;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// @param site the site of the local member; null for none
 /// @param commitsWait whether commits are known to wait for a synchronous standby
 /// @param asynchronousDefaults whether a role or a database may commit without waiting for one
+/// @param hostFault what keeps the agent from reading or starting the server; null for nothing
 /// @param health other properties of the server
 /// @param ping the failsafe consent last given to a primary; null if there is none
 /// @param leaving whether the agent is shutting down
@@ -69,6 +71,7 @@ public record Observation(
         @Nullable String site,
         boolean commitsWait,
         boolean asynchronousDefaults,
+        @Nullable HostFault hostFault,
         ServerHealth health,
         @Nullable FailsafePromise ping,
         boolean leaving,
@@ -85,98 +88,34 @@ public record Observation(
         upgrade = Objects.requireNonNullElse(upgrade, UpgradeView.NONE);
     }
 
-    /// Creates an observation without a [TimelineOrigin], a major upgrade or a site.
-    public Observation(
-            MemberSettings me,
-            ClusterSettings settings,
-            ConfigDocument ownConfig,
-            StoreAnswer store,
-            DcsCapabilities capabilities,
-            LocalPostgres postgres,
-            @Nullable HeldLease lease,
-            boolean leaseRefused,
-            TaskView task,
-            List<PendingRequest> requests,
-            boolean watchdogHealthy,
-            @Nullable StorageFault storage,
-            @Nullable MissingWal missingWal,
-            DataFacts data,
-            ServerHealth health,
-            @Nullable FailsafePromise ping,
-            boolean leaving,
-            Evidence evidence,
-            Memory memory,
-            long now,
-            Instant wall) {
-        this(
+    /// Returns what the member would observe in a new HA cycle, without requests, if the DCS had
+    /// this state.
+    public Observation with(ClusterView view) {
+        return new Observation(
                 me,
                 settings,
                 ownConfig,
-                store,
+                new StoreAnswer.Seen(view),
                 capabilities,
                 postgres,
                 lease,
                 leaseRefused,
                 task,
-                requests,
+                List.of(),
                 watchdogHealthy,
                 storage,
                 missingWal,
                 data,
-                null,
-                UpgradeView.NONE,
-                null,
-                false,
-                false,
+                origin,
+                upgrade,
+                site,
+                commitsWait,
+                asynchronousDefaults,
+                hostFault,
                 health,
                 ping,
                 leaving,
-                evidence,
-                memory,
-                now,
-                wall);
-    }
-
-    /// Creates an observation without [DataFacts] and [ServerHealth].
-    public Observation(
-            MemberSettings me,
-            ClusterSettings settings,
-            ConfigDocument ownConfig,
-            StoreAnswer store,
-            DcsCapabilities capabilities,
-            LocalPostgres postgres,
-            @Nullable HeldLease lease,
-            boolean leaseRefused,
-            TaskView task,
-            List<PendingRequest> requests,
-            boolean watchdogHealthy,
-            @Nullable StorageFault storage,
-            @Nullable MissingWal missingWal,
-            @Nullable FailsafePromise ping,
-            boolean leaving,
-            Evidence evidence,
-            Memory memory,
-            long now,
-            Instant wall) {
-        this(
-                me,
-                settings,
-                ownConfig,
-                store,
-                capabilities,
-                postgres,
-                lease,
-                leaseRefused,
-                task,
-                requests,
-                watchdogHealthy,
-                storage,
-                missingWal,
-                DataFacts.NONE,
-                ServerHealth.UNKNOWN,
-                ping,
-                leaving,
-                evidence,
+                Evidence.NONE,
                 memory,
                 now,
                 wall);

@@ -28,8 +28,10 @@ public enum Rule {
 
     DATA_BROKEN(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
-            "the data directory is not empty, but pg_control cannot be read: if this lasts, check the storage or reinitialize this member"),
-    RELEASE_BROKEN_DATA("released the leader key: pg_control cannot be read"),
+            "not starting PostgreSQL: pg_control is damaged"),
+    RELEASE_BROKEN_DATA("released the leader key: pg_control is damaged"),
+    WAIT_FOR_HOST("the state of the data is not known yet: %s"),
+    RELEASE_HOST_FAULT("released the leader key, because PostgreSQL cannot be started in time: %s"),
     STOP_DETACHED("stopping PostgreSQL, which cannot be managed: %s"),
     STOP_FOREIGN(
             "stopping PostgreSQL: its system identifier %s does not match the cluster system identifier %s"),
@@ -44,7 +46,7 @@ public enum Rule {
 
     RELEASE_WITHOUT_DATA(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
-            "released the leader key: the data directory is empty"),
+            "released the leader key: the data directory has no usable data"),
     DATA_UNREADABLE("the data directory cannot be used: %s"),
     EMPTY_IN_PAUSE("running with empty data directory"),
     WIN_BOOTSTRAP("trying to bootstrap a new cluster"),
@@ -92,8 +94,7 @@ public enum Rule {
     REWIND_FAILED("pg_rewind failed and will be retried: %s"),
     HALF_REWOUND(
             "not starting PostgreSQL: pg_rewind was interrupted and left the data inconsistent"),
-    DIVERGED_FOR_GOOD(
-            "not following the leader: the data has diverged and must be reinitialized: %s"),
+    DIVERGED_FOR_GOOD("not following the leader: the data has diverged and cannot be rewound: %s"),
     NEWER_TIMELINE_KEPT(
             "not following or rewinding: the local data is on a later timeline than the leader"),
     UNAUTHORIZED_TIMELINE_KEPT(

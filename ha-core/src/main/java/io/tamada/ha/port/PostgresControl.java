@@ -67,12 +67,15 @@ public interface PostgresControl extends AutoCloseable {
         return false;
     }
 
-    /// Whether the last [#look] found that the default of a role or a database may keep commits
-    /// from waiting for a synchronous standby. A failover then applies `maximum_lag_on_failover` to
-    /// all WAL. Returns immediately.
-    default boolean hasAsynchronousDefaults() {
-        return false;
+    /// Returns all that is known beside the result of [#look]. Returns immediately.
+    default PostgresFacts facts() {
+        return PostgresFacts.builder(this).build();
     }
+
+    /// Tells whoever follows the role that this member leads, or that it does not. The loss is
+    /// announced before another member can accept writes. May be called from any thread, also
+    /// repeatedly with the same value. Returns immediately.
+    default void announceRole(boolean leads) {}
 
     /// Returns problems as text. One that is not among [#currentProblems] is published as
     /// [io.tamada.ha.model.AlarmCode#OTHER]. Returns immediately.

@@ -137,7 +137,12 @@ public class RelayedPostgres implements PostgresControl {
     }
 
     @Override
-    public boolean hasAsynchronousDefaults() {
-        return server.get().hasAsynchronousDefaults();
+    public PostgresFacts facts() {
+        return server.get().facts().through(this);
+    }
+
+    @Override
+    public void announceRole(boolean leads) {
+        server.get().announceRole(leads);
     }
 }

@@ -7,11 +7,8 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
-import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Observation;
-import io.tamada.ha.policy.StoreAnswer;
-import java.util.List;
 
 /// Has the policy decide once on an imagined switchover to this standby, and discards the result.
 /// The JVM then loads and links the election rules now, and not while clients wait for a primary.
@@ -40,32 +37,7 @@ final class ElectionRehearsal {
                         .status(view.status().withOptime(standby.position()))
                         .failover(new FailoverRequest.Switchover(leader, seen.me().name(), null))
                         .build();
-        String decision = new HaPolicy().decide(with(seen, released)).says();
+        String decision = new HaPolicy().decide(seen.with(released)).says();
         LOG.log(System.Logger.Level.DEBUG, "rehearsed a switchover: {0}", decision);
-    }
-
-    private static Observation with(Observation seen, ClusterView view) {
-        return new Observation(
-                seen.me(),
-                seen.settings(),
-                seen.ownConfig(),
-                new StoreAnswer.Seen(view),
-                seen.capabilities(),
-                seen.postgres(),
-                null,
-                false,
-                seen.task(),
-                List.of(),
-                seen.watchdogHealthy(),
-                seen.storage(),
-                seen.missingWal(),
-                seen.data(),
-                seen.health(),
-                seen.ping(),
-                false,
-                Evidence.NONE,
-                seen.memory(),
-                seen.now(),
-                seen.wall());
     }
 }

@@ -130,6 +130,16 @@ public final class Engine {
                             }
 
                             @Override
+                            public void expires() {
+                                // A listener or a callback must not delay fencing.
+                                var _ =
+                                        context.threads()
+                                                .start(
+                                                        "tamada-role",
+                                                        statusPublisher.roles()::expires);
+                            }
+
+                            @Override
                             public Duration ttl() {
                                 return observer.settings().timings().ttl();
                             }
@@ -207,6 +217,7 @@ public final class Engine {
         tasks.cancel();
         tasks.cancelStep();
         requests.refuseAll("the agent is shutting down");
+        close(statusPublisher.roles()::agentEnds);
         awaitTask();
         close(context.watchdog()::close);
         // A control may still read the DCS while it closes.

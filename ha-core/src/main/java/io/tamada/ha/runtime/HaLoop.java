@@ -111,6 +111,7 @@ final class HaLoop {
             }
             tasks.forgetStep(seen.upgrade().step());
             log.decided(seen, step);
+            statusPublisher.roles().decided(seen, step);
             switch (step.decision()) {
                 case Decision.Hold(_, Duration atMost) -> {
                     hold(seen, step, atMost);

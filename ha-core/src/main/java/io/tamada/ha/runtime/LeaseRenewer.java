@@ -44,6 +44,9 @@ final class LeaseRenewer {
         /// Called after a renewal, which must be published to the other members.
         default void renewed() {}
 
+        /// Called once when the authority is about to end. Returns immediately.
+        default void expires() {}
+
         Duration ttl();
     }
 
@@ -56,6 +59,7 @@ final class LeaseRenewer {
     private @Nullable Long end;
 
     private long fencedEnd;
+    private long announcedEnd;
 
     LeaseRenewer(EngineContext context, Loop loop) {
         this.context = context;
@@ -177,6 +181,10 @@ final class LeaseRenewer {
     }
 
     private void fenceBeforeExpiry(long until) {
+        if (announcedEnd != until) {
+            announcedEnd = until;
+            loop.expires();
+        }
         if (fencedEnd == until || !loop.needsEntitlement()) {
             return;
         }

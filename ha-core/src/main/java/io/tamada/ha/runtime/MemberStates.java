@@ -61,7 +61,7 @@ final class MemberStates {
 
     private static MemberRole stopped(
             @Nullable ControlData control, boolean standbySignal, boolean leads) {
-        if (control == null || standbySignal || !control.state().wasPrimary()) {
+        if (standbySignal || (control == null ? !leads : !control.state().wasPrimary())) {
             return MemberRole.REPLICA;
         }
         return leads ? MemberRole.PRIMARY : MemberRole.DEMOTED;

@@ -19,6 +19,7 @@ import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.lease.WriteAuthority;
 import io.tamada.ha.port.Mailbox.WakeReason;
+import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.upgrade.UpgradeView;
@@ -155,6 +156,7 @@ final class Observer {
         // timestamp.
         long now = context.time().nanos();
         discardStaleView(now);
+        PostgresFacts facts = context.postgres().facts();
         Observation seen =
                 new Observation(
                         me,
@@ -168,15 +170,16 @@ final class Observer {
                         task,
                         requests.pending(),
                         context.watchdog().isHealthy(),
-                        context.postgres().storageFault(),
-                        context.postgres().missingWal(),
-                        context.postgres().dataFacts(),
-                        context.postgres().timelineOrigin(),
+                        facts.storageFault(),
+                        facts.missingWal(),
+                        facts.data(),
+                        facts.origin(),
                         upgrade,
                         site,
-                        context.postgres().commitsWait(),
-                        context.postgres().hasAsynchronousDefaults(),
-                        context.postgres().health(),
+                        facts.commitsWait(),
+                        facts.asynchronousDefaults(),
+                        facts.hostFault(),
+                        facts.health(),
                         voteState.promiseToAnother(),
                         leaving,
                         evidence,

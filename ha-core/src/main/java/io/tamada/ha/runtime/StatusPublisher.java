@@ -50,7 +50,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +69,8 @@ final class StatusPublisher {
     private final MemberPublisher publisher;
     private final FailedActions failures;
     private final String software;
-    private final List<HaListener> listeners = new CopyOnWriteArrayList<>();
+    private final Events events = new Events();
+    private final RoleAnnouncer roles;
 
     private final Queue<Mailbox> waiting = new ConcurrentLinkedQueue<>();
     private final RefreshRateLimiter refreshLimiter;
@@ -94,6 +94,7 @@ final class StatusPublisher {
         this.tasks = tasks;
         this.journal = journal;
         this.software = software;
+        this.roles = new RoleAnnouncer(context, observer, events);
         this.publisher = new MemberPublisher(context.store(), context.time());
         this.failures = new FailedActions(context.time());
         this.refreshLimiter = new RefreshRateLimiter(context.time().nanos());
@@ -185,8 +186,11 @@ final class StatusPublisher {
     }
 
     Subscription listen(HaListener listener) {
-        listeners.add(listener);
-        return () -> listeners.remove(listener);
+        return events.listen(listener);
+    }
+
+    RoleAnnouncer roles() {
+        return roles;
     }
 
     // ---- end of a cycle
@@ -199,6 +203,7 @@ final class StatusPublisher {
         var end = new CycleEnd(context.time().nanos(), nextCycleNanos, times, generation);
         HaStatus now = snapshot(seen, step, end);
         show(now);
+        roles.cycleEnded(now.role(), now.decision());
         publishKey(now, seen, step);
         emit(lastEmitted, now);
         lastEmitted = now;
@@ -243,7 +248,7 @@ final class StatusPublisher {
     /// Callers that wait for the end of a cycle keep waiting, and no position is reported as final.
     void showChange(Observation seen, Step step) throws InterruptedException {
         HaStatus before = status;
-        boolean leads = observer.expiryNanos() != null;
+        boolean leads = expiryNanos(step) != null;
         if (leads != (before.leaseEdgeNanos() != null)
                 || !shown(seen).getClass().equals(before.postgres().getClass())) {
             var end =
@@ -256,6 +261,11 @@ final class StatusPublisher {
                 publishKey(status, seen, step);
             }
         }
+    }
+
+    /// Health checks fail before the lease is released.
+    private @Nullable Long expiryNanos(Step step) {
+        return RoleAnnouncer.releases(step.decision()) ? null : observer.expiryNanos();
     }
 
     /// The state at the end of the last cycle.
@@ -316,7 +326,7 @@ final class StatusPublisher {
                 postgres.systemId(),
                 server == null ? PendingRestart.NONE : server.pendingRestart(),
                 memory.requests().scheduledRestart(),
-                observer.expiryNanos(),
+                expiryNanos(step),
                 memory.lease().consentUntilNanos() != 0
                         || (seen.view() == null && seen.bindingPromise() != null),
                 suspended || !obstacles.isEmpty(),
@@ -456,9 +466,7 @@ final class StatusPublisher {
 
     private void emit(HaStatus before, HaStatus now) {
         Instant at = context.time().wall();
-        if (before.role() != now.role()) {
-            emit(new HaEvent.RoleChanged(at, before.role(), now.role()));
-        }
+
         if (before.state() != now.state()) {
             emit(new HaEvent.StateChanged(at, before.state(), now.state()));
         }
@@ -466,12 +474,6 @@ final class StatusPublisher {
             emit(new HaEvent.LeaderChanged(at, leader(now)));
         }
         emitMemberEvents(at, before.view(), now.view());
-        if (before.leaseEdgeNanos() == null && now.leaseEdgeNanos() != null) {
-            emit(new HaEvent.LeaseAcquired(at));
-        }
-        if (before.leaseEdgeNanos() != null && now.leaseEdgeNanos() == null) {
-            emit(new HaEvent.LeaseLost(at, now.decision()));
-        }
         if (before.storeReachable() && !now.storeReachable()) {
             emit(new HaEvent.StoreSilent(at, now.decision()));
         }
@@ -520,12 +522,7 @@ final class StatusPublisher {
     }
 
     private void emit(HaEvent event) {
-        for (HaListener listener : listeners) {
-            try {
-                listener.on(event);
-            } catch (RuntimeException | Error e) {
-                LOG.log(Level.WARNING, "A listener failed on event " + event, e);
-            }
-        }
+        events.add(event);
+        events.deliver();
     }
 }

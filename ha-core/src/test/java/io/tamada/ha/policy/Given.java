@@ -18,6 +18,7 @@ import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.HostFault;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.Lineage;
@@ -693,6 +694,7 @@ final class Given {
                 Sites.of(view, A),
                 commitsWait,
                 asynchronousDefaults,
+                hostFault,
                 health,
                 ping,
                 leaving,
@@ -925,5 +927,13 @@ final class Given {
             case DcsEntry.Upgrade(var document) -> v.upgrade(new Versioned<>(document, revision));
             case DcsEntry.Member(var status) -> v.member(status);
         };
+    }
+
+    private @Nullable HostFault hostFault;
+
+    /// The agent has not been able to run `pg_controldata` for so long.
+    Given hostFault(Duration elapsed) {
+        hostFault = new HostFault("pg_controldata timed out", elapsed);
+        return this;
     }
 }

@@ -176,7 +176,7 @@ class LeaderRulesTest {
                         .turn();
         var status = ((DcsEntry.Status) turn.wrote(Rule.PUBLISH_STATUS)).status();
         assertThat(status.optime()).isEqualTo(Lsn.of(1000));
-        assertThat(status.slots())
+        assertThat(status.slotPositions())
                 .containsExactlyInAnyOrderEntriesOf(Map.of("a", Lsn.of(1000), "b", Lsn.of(800)));
         assertThat(status.retainSlots()).containsExactly("a", "b", "c");
     }

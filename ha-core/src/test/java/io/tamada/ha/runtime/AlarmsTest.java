@@ -7,9 +7,11 @@ import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Evidence;
@@ -19,6 +21,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.upgrade.UpgradeView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -111,6 +114,14 @@ class AlarmsTest {
                                 ? null
                                 : new StorageFault(storageFault, true, Duration.ZERO),
                         null,
+                        DataFacts.NONE,
+                        null,
+                        UpgradeView.NONE,
+                        null,
+                        false,
+                        false,
+                        null,
+                        ServerHealth.UNKNOWN,
                         null,
                         false,
                         Evidence.NONE,

@@ -86,7 +86,7 @@ final class DataDirectoryCheck implements Check {
                             NAME,
                             data + " has PG_VERSION but no global/pg_control",
                             "the data directory is incomplete, so PostgreSQL cannot start from it",
-                            "after pg_upgrade, set data_dir to the new directory; otherwise restore it, or empty it so that it is cloned"));
+                            "after pg_upgrade, set data_dir to the new directory; otherwise restore the file, or if another member leads and has all commits, run tamadactl reinit"));
         }
         Path wal = data.resolve("pg_wal");
         if (!Files.isDirectory(wal)) {

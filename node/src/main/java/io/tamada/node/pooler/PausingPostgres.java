@@ -32,6 +32,8 @@ final class PausingPostgres extends RelayedPostgres {
     /// Whether this is the primary or the standby leader.
     private volatile boolean serves;
 
+    private volatile boolean leads;
+
     PausingPostgres(
             PostgresControl postgres, Poolers own, ClusterPause pause, PoolerSettings settings) {
         super(postgres);
@@ -46,11 +48,11 @@ final class PausingPostgres extends RelayedPostgres {
         Deadline ended = outlasting.get();
         LocalPostgres seen = super.look(by);
         HaStatus status = own.node().status();
-        serves =
+        boolean canServe =
                 seen instanceof LocalPostgres.Primary
                         || (seen instanceof LocalPostgres.Standby
-                                && status.settings().isStandbyCluster()
-                                && status.isLeaderAt(by.source().nanos()));
+                                && status.settings().isStandbyCluster());
+        serves = leads && canServe;
         MemberName leader = view(status).leaderName();
         boolean succeeded = leader != null && !leader.equals(status.member().name());
         if (ended != null
@@ -60,6 +62,12 @@ final class PausingPostgres extends RelayedPostgres {
             Thread.ofVirtual().name("pgbouncer-resume").start(() -> end(ended));
         }
         return seen;
+    }
+
+    @Override
+    public void announceRole(boolean value) {
+        leads = value;
+        super.announceRole(value);
     }
 
     private static ClusterView view(HaStatus status) {

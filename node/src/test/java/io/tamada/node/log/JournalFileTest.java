@@ -6,9 +6,11 @@ import io.tamada.ha.JournalEntry;
 import io.tamada.ha.RecordedDecision;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Memory;
@@ -16,6 +18,7 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.upgrade.UpgradeView;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.InMemoryStore;
 import io.tamada.testkit.JournalReplay;
@@ -88,6 +91,14 @@ class JournalFileTest {
                 true,
                 null,
                 null,
+                DataFacts.NONE,
+                null,
+                UpgradeView.NONE,
+                null,
+                false,
+                false,
+                null,
+                ServerHealth.UNKNOWN,
                 null,
                 false,
                 Evidence.NONE,

@@ -2,7 +2,6 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
@@ -10,6 +9,8 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.RecoverySettings;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// Has a primary ask the archive for what other servers have done to it: a lost predecessor leaves
@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// Otherwise the archive may be down, may have begun later, or may have expired the file.
 public final class ArchiveCheck {
 
-    private static final System.Logger LOG = System.getLogger(ArchiveCheck.class.getName());
     private static final AlarmCode FOREIGN = AlarmCode.warning("foreign_timeline");
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofMinutes(1);
@@ -42,14 +41,16 @@ public final class ArchiveCheck {
     private static final int SWITCHES_MAX = 8;
 
     private final TimeSource time;
+    private final Job job;
     private volatile @Nullable Search search;
 
     /// A search restarts when any of this changes.
     private record Subject(
             TimelineHistory history, Timeline current, int confirmed, String command) {}
 
-    public ArchiveCheck(TimeSource time) {
-        this.time = time;
+    public ArchiveCheck(Background background) {
+        time = background.time();
+        job = background.job("archive-check");
     }
 
     /// Starts a round if one is due. Returns immediately.
@@ -74,8 +75,9 @@ public final class ArchiveCheck {
         Search present = search;
         if (present == null || !present.subject.equals(subject)) {
             search = new Search(subject);
+            job.dueIn(SOON);
         } else {
-            present.proceed(instance);
+            job.poll(INTERVAL, () -> present.run(instance));
         }
     }
 
@@ -86,26 +88,20 @@ public final class ArchiveCheck {
 
     private final class Search {
         private final Subject subject;
-        private final Semaphore turn = new Semaphore(1);
+
         private final Set<String> archived = new HashSet<>();
         private Set<String> holes = Set.of();
         private List<Problem> lasting = List.of();
         private Duration backoff = SOON;
         private Deadline holesDue = Deadline.after(time, SOON);
-        private volatile Deadline due = holesDue;
+
         private volatile List<Problem> problems = List.of();
 
         Search(Subject subject) {
             this.subject = subject;
         }
 
-        void proceed(PostgresInstance instance) {
-            if (due.hasPassed() && turn.tryAcquire()) {
-                Thread.ofVirtual().name("archive-check").start(() -> run(instance));
-            }
-        }
-
-        private void run(PostgresInstance instance) {
+        void run(PostgresInstance instance) throws IOException, InterruptedException {
             try {
                 if (holesDue.hasPassed()) {
                     holesDue = Deadline.after(time, backoff);
@@ -122,17 +118,9 @@ public final class ArchiveCheck {
                     found.add(foreign(next));
                 }
                 problems = List.copyOf(found);
-            } catch (IOException e) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "Could not check the WAL archive: {0}",
-                        Errors.text(e));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
             } finally {
                 holesDue = holes.isEmpty() ? holesDue : Deadline.after(time, SOON);
-                due = holesDue.within(INTERVAL);
-                turn.release();
+                job.dueWithin(holesDue.remaining());
             }
         }
 

@@ -66,18 +66,18 @@ public final class ArchiveCommands {
         return null;
     }
 
-    private boolean isOn() throws InterruptedException {
+    private boolean isOn() throws IOException, InterruptedException {
         return Set.of("on", "always").contains(asPrimary("archive_mode"));
     }
 
     /// False also if the configuration cannot be read.
-    boolean isOff() throws InterruptedException {
+    boolean isOff() throws IOException, InterruptedException {
         return asPrimary("archive_mode").equals("off");
     }
 
     /// Returns the `archive_command`; empty if there is none, archiving is off or a library does
     /// it.
-    public String command() throws InterruptedException {
+    public String command() throws IOException, InterruptedException {
         String command =
                 isOn() && asPrimary("archive_library").isEmpty()
                         ? asPrimary("archive_command")
@@ -86,7 +86,7 @@ public final class ArchiveCommands {
     }
 
     /// A standby's files may have a value for its role that discards WAL.
-    private String asPrimary(String name) throws InterruptedException {
+    private String asPrimary(String name) throws IOException, InterruptedException {
         var parameters = instance.settings.parameters;
         String value = parameters.byRole().getOrDefault("primary", Map.of()).get(name);
         Map<String, String> base = parameters.base();

@@ -9,7 +9,9 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.Background;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
@@ -51,7 +53,7 @@ public final class Delivery implements AutoCloseable {
     /// Held by a round, and by a task that replaces the WAL directory.
     private final Semaphore turn = new Semaphore(1, true);
 
-    private volatile Deadline due;
+    private final Job job;
     private volatile @Nullable Report report;
     private volatile boolean closed;
 
@@ -63,10 +65,10 @@ public final class Delivery implements AutoCloseable {
     }
 
     /// @param released called when the server no longer has to keep WAL for the backlog
-    public Delivery(TimeSource time, Runnable released) {
-        this.time = time;
+    public Delivery(Background background, Runnable released) {
+        time = background.time();
         this.released = released;
-        due = Deadline.after(time, Duration.ZERO);
+        job = background.job("archive-delivery");
     }
 
     public List<Problem> problems() {
@@ -77,34 +79,34 @@ public final class Delivery implements AutoCloseable {
     /// Starts a round if there may be something to do. Returns immediately.
     public void update(PostgresInstance instance, LocalPostgres seen) {
         SystemId systemId = seen.systemId();
-        if (systemId == null
-                || !due.hasPassed()
-                || (report == null
-                        && !Files.exists(new Backlog(instance).file())
-                        && !Files.exists(Spool.root(instance.data)))
-                || !turn.tryAcquire()) {
+        if (systemId != null
+                && job.isDue()
+                && (report != null
+                        || Files.exists(new Backlog(instance).file())
+                        || Files.exists(Spool.root(instance.data)))) {
+            job.poll(RETRY, () -> attempt(instance, seen, new Spool(instance.data, systemId)));
+        }
+    }
+
+    private void attempt(PostgresInstance instance, LocalPostgres seen, Spool spool)
+            throws InterruptedException {
+        if (!turn.tryAcquire()) {
             return;
         }
-        Thread.ofVirtual()
-                .name("archive-delivery")
-                .start(() -> {
-                    try {
-                        round(instance, seen, new Spool(instance.data, systemId));
-                    } catch (IOException e) {
-                        publish(
-                                List.of(
-                                        WAITING.problem(
-                                                "could not process the WAL that waits for the archive: "
-                                                        + Errors.text(e),
-                                                "check the disk and the permissions")),
-                                false);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    } finally {
-                        due = Deadline.after(time, RETRY);
-                        turn.release();
-                    }
-                });
+        try {
+            round(instance, seen, spool);
+        } catch (IOException e) {
+            publish(
+                    List.of(
+                            WAITING.problem(
+                                    "could not process the WAL that waits for the archive: "
+                                            + Errors.text(e),
+                                    "check the disk and the permissions")),
+                    false);
+        } finally {
+            job.dueIn(RETRY);
+            turn.release();
+        }
     }
 
     private void round(PostgresInstance instance, LocalPostgres seen, Spool spool)

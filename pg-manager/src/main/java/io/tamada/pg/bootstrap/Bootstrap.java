@@ -77,10 +77,15 @@ public final class Bootstrap {
                 custom == null
                         ? PostgresState.STARTING
                         : PostgresState.STARTING_AFTER_CUSTOM_BOOTSTRAP);
-        boolean recovered =
-                resumed != null
-                        && !instance.data.hasRecoverySignal()
-                        && timeline(instance) > resumed.timeline();
+        boolean recovered;
+        try {
+            recovered =
+                    resumed != null
+                            && !instance.data.hasRecoverySignal()
+                            && timeline(instance) > resumed.timeline();
+        } catch (IOException e) {
+            return new TaskResult.Failed("could not resume the bootstrap: " + Errors.text(e), true);
+        }
         return start.start(
                 instance, mode(recovered ? null : custom), instance.settings.startTimeout, fence);
     }
@@ -123,7 +128,8 @@ public final class Bootstrap {
     }
 
     /// Returns the latest timeline in the control file. It increases at the end of recovery.
-    private static int timeline(PostgresInstance instance) throws InterruptedException {
+    private static int timeline(PostgresInstance instance)
+            throws IOException, InterruptedException {
         ControlData control = instance.control.read(Binaries.QUICK);
         return control == null ? 0 : control.latestTimeline().value();
     }
@@ -156,7 +162,7 @@ public final class Bootstrap {
                     && instance.intents.kind() == Intent.Kind.CLONE) {
                 return "data directory "
                         + instance.data.root()
-                        + " contains an interrupted clone or a restored backup: empty it, or "
+                        + " contains an interrupted clone or a restored backup: move the files away, or "
                         + "delete its .intent file to use the data";
             }
             return obstacle != null ? obstacle : DataRemoval.tooManyFailures(instance.data);

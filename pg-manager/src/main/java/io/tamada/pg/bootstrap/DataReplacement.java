@@ -43,12 +43,7 @@ public final class DataReplacement {
                 ? "data directory "
                         + instance.data.root()
                         + " is not empty and will not be overwritten"
-                : instance.data.incompleteness()
-                        + ". It was not changed: repair it, correct postgresql.data_dir, or "
-                        + "replace it with: tamadactl reinit "
-                        + instance.settings.scope
-                        + " "
-                        + instance.settings.name;
+                : instance.data.incompleteness() + ". It was not changed";
     }
 
     /// Plans the replacement of the directory's content. Changes nothing yet.

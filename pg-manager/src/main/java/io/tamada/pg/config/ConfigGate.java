@@ -4,8 +4,8 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.ConfigurationCheck;
+import io.tamada.pg.process.Background;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerAlarms;
 import java.sql.SQLException;
@@ -31,8 +31,8 @@ final class ConfigGate {
     final LastGood lastGood = new LastGood();
     final Trials trials;
 
-    ConfigGate(TimeSource time, Trials.Listener listener) {
-        trials = new Trials(time, lastGood, listener);
+    ConfigGate(Background background, Trials.Listener listener) {
+        trials = new Trials(background, lastGood, listener);
     }
 
     /// Never waits. Until the first verdict, the files keep what they have.

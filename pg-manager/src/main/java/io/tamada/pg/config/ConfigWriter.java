@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// server reload them.
 final class ConfigWriter {
 
-    static final Duration CONTROL_WAIT = Duration.ofSeconds(5);
+    private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
     static final Duration RELOAD_WAIT = Duration.ofSeconds(1);
     static final Duration POLL = Duration.ofMillis(5);
 
@@ -80,9 +80,9 @@ final class ConfigWriter {
     }
 
     Plan plan(PostgresInstance instance, MemberRole role, boolean standby)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         return plan(
-                instance, role, standby, standby ? instance.control.readAll(CONTROL_WAIT) : null);
+                instance, role, standby, standby ? instance.control.recent(CONTROL_WAIT) : null);
     }
 
     Plan plan(
@@ -90,7 +90,7 @@ final class ConfigWriter {
             MemberRole role,
             boolean standby,
             ControlFile.@Nullable Read control)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         ClusterSettings cluster = memory.ordered.cluster();
         ConfigGate.Choice choice = gate.choose(instance, cluster, role);
         // A standby removes old segments whether or not they are archived.
@@ -161,6 +161,8 @@ final class ConfigWriter {
         Parameters parameters = plan.parameters();
         if (recovery != null && !recovery.passfile().isEmpty()) {
             Pgpass.write(instance.settings.pgpass, recovery.passfile());
+        } else if (instance.settings.replication.password() != null) {
+            Pgpass.reserve(instance.settings.pgpass);
         }
         if (recovery != null) {
             removeSyncOverride(instance);

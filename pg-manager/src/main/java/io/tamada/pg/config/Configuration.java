@@ -12,6 +12,8 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.ConfigurationCheck;
 import io.tamada.pg.bootstrap.Bootstrap;
 import io.tamada.pg.config.ConfigWriter.Plan;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.PostgresInstance;
@@ -60,7 +62,7 @@ public final class Configuration implements AutoCloseable {
 
     /// @param current returns the server with the newest settings
     public Configuration(
-            TimeSource time,
+            Background background,
             ServerRuntimeState memory,
             Callbacks callbacks,
             TargetTimeline target,
@@ -68,7 +70,8 @@ public final class Configuration implements AutoCloseable {
             Supplier<PostgresInstance> current) {
         this.changes = changes;
         this.current = current;
-        gate = new ConfigGate(time, this::trialEnded);
+        time = background.time();
+        gate = new ConfigGate(background, this::trialEnded);
         writer = new ConfigWriter(memory, gate);
         rewrites =
                 new Reconciler(
@@ -77,7 +80,7 @@ public final class Configuration implements AutoCloseable {
                         Duration.ofSeconds(10),
                         "check that the agent can write the configuration files and log in to the server");
         this.target = target;
-        this.time = time;
+
         this.memory = memory;
         this.callbacks = callbacks;
     }
@@ -95,7 +98,7 @@ public final class Configuration implements AutoCloseable {
         try {
             PgVersion version = instance.version();
             ControlFile.Read control =
-                    recovery == null ? null : instance.control.readAll(ConfigWriter.CONTROL_WAIT);
+                    recovery == null ? null : instance.control.readAll(Binaries.QUICK);
             // In recovery, limits must be at least those of the server that wrote the WAL.
             Plan plan = writer.plan(instance, role, recovery != null, control);
             if (recovery != null && !standby && recovery.endsByItself()) {

@@ -4,6 +4,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ public final class SyncSetting {
     /// @return null when the user's own value applies
     static @Nullable String wanted(
             PostgresInstance instance, ServerRuntimeState memory, boolean standby)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         OrderedSettings.Orders orders = memory.ordered.now();
         ReplicationMode mode = orders.cluster().replication();
         String names = orders.synchronousNames();
@@ -41,7 +42,8 @@ public final class SyncSetting {
 
     /// Returns the value set by Patroni, an earlier agent or an administrator. It is kept until the
     /// policy orders another: clearing it even briefly would acknowledge every waiting commit.
-    private static String found(PostgresInstance instance) throws InterruptedException {
+    private static String found(PostgresInstance instance)
+            throws IOException, InterruptedException {
         String written = instance.files.writtenByAnyAgent(Parameters.SYNCHRONOUS_STANDBY_NAMES);
         if (instance.postmaster.find() != null) {
             try {

@@ -5,6 +5,8 @@ import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.config.ConfigWriter.Plan;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.PostgresInstance;
@@ -20,9 +22,14 @@ public final class SynchronousNames {
     private final ConfigWriter writer;
     private final ServerRuntimeState memory;
     private final Callbacks callbacks;
+    private final Job waitingCommits;
 
     public SynchronousNames(
-            Configuration configuration, ServerRuntimeState memory, Callbacks callbacks) {
+            Background background,
+            Configuration configuration,
+            ServerRuntimeState memory,
+            Callbacks callbacks) {
+        waitingCommits = background.job("waiting-commits");
         writer = configuration.writer;
         this.memory = memory;
         this.callbacks = callbacks;
@@ -80,7 +87,7 @@ public final class SynchronousNames {
             writer.reload(instance, by);
             callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
             if (!standby && !names.isEmpty()) {
-                WaitingCommits.release(instance.sql);
+                WaitingCommits.release(instance.sql, waitingCommits);
             }
             if (!names.equals(synchronousNames(instance))) {
                 return new OrderResult.Failed(

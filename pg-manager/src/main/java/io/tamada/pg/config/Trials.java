@@ -4,6 +4,8 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.PgVersion;
 import java.time.Duration;
@@ -11,6 +13,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +33,7 @@ final class Trials implements AutoCloseable {
     private record Question(
             Map<MemberRole, Candidate> candidates, String program, boolean trialStart) {}
 
-    private record Job(PostgresInstance instance, Question question) {}
+    private record Request(PostgresInstance instance, Question question) {}
 
     /// @param delay the time until the trial is repeated, unless all verdicts are final
     private record Answer(
@@ -48,21 +51,21 @@ final class Trials implements AutoCloseable {
     private final TimeSource time;
     private final LastGood lastGood;
     private final Listener listener;
+    private final Job worker;
     private volatile Supplier<List<String>> members = List::of;
 
-    private @Nullable Job latest;
+    private @Nullable Request latest;
     private @Nullable Answer answer;
-    private @Nullable Thread worker;
 
     /// The number of trials that were requested, and the last request that has an answer.
     private long requested;
 
     private long answered;
     private boolean hasPassed;
-    private boolean closed;
 
-    Trials(TimeSource time, LastGood lastGood, Listener listener) {
-        this.time = time;
+    Trials(Background background, LastGood lastGood, Listener listener) {
+        time = background.time();
+        worker = background.job("configuration-trial");
         this.lastGood = lastGood;
         this.listener = listener;
     }
@@ -77,8 +80,8 @@ final class Trials implements AutoCloseable {
     boolean submit(PostgresInstance instance, ClusterSettings cluster) throws InterruptedException {
         Question question = question(instance, cluster);
         synchronized (this) {
-            Job before = latest;
-            latest = new Job(instance, question);
+            Request before = latest;
+            latest = new Request(instance, question);
             if (before == null || !before.question().equals(question)) {
                 repeat();
             }
@@ -101,12 +104,9 @@ final class Trials implements AutoCloseable {
 
     /// Tries the same settings again, because files may have changed.
     synchronized void repeat() {
-        if (latest == null || closed) {
-            return;
-        }
-        requested++;
-        if (worker == null) {
-            worker = Thread.ofVirtual().name("configuration-trial").start(this::work);
+        if (latest != null) {
+            requested++;
+            worker.request(this::work);
         }
     }
 
@@ -118,7 +118,7 @@ final class Trials implements AutoCloseable {
     }
 
     synchronized boolean isDue() {
-        return worker == null
+        return !worker.isRunning()
                 && answer != null
                 && answer.question().trialStart()
                 && answer.repeat().hasPassed()
@@ -128,17 +128,14 @@ final class Trials implements AutoCloseable {
     /// Waits for the verdict of the last request.
     synchronized void awaitVerdict(Deadline by) throws InterruptedException {
         long request = requested;
-        while (answered < request && worker != null && !by.hasPassed()) {
+        while (answered < request && worker.isRunning() && !by.hasPassed()) {
             TimeUnit.NANOSECONDS.timedWait(this, by.remaining().toNanos());
         }
     }
 
     /// Waits until the listener has returned as well.
-    synchronized boolean awaitIdle(Deadline by) throws InterruptedException {
-        while (worker != null && !by.hasPassed()) {
-            TimeUnit.NANOSECONDS.timedWait(this, by.remaining().toNanos());
-        }
-        return worker == null;
+    boolean awaitIdle(Deadline by) throws InterruptedException {
+        return worker.awaitIdle(by);
     }
 
     /// Returns the newest verdict, which may be that of earlier settings; null before the first.
@@ -165,15 +162,15 @@ final class Trials implements AutoCloseable {
     /// Tries settings on the caller's thread, and installs nothing.
     Map<MemberRole, Verdict> check(PostgresInstance instance, ClusterSettings cluster)
             throws InterruptedException {
-        return judge(new Job(instance, question(instance, cluster)));
+        return judge(new Request(instance, question(instance, cluster)));
     }
 
-    private Map<MemberRole, Verdict> judge(Job job) throws InterruptedException {
+    private Map<MemberRole, Verdict> judge(Request request) throws InterruptedException {
         ConfigTrial trial =
-                new ConfigTrial(job.instance(), lastGood.inForce(job.instance()), members);
+                new ConfigTrial(request.instance(), lastGood.inForce(request.instance()), members);
         Map<Candidate, Verdict> distinct = new HashMap<>();
         Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);
-        for (Map.Entry<MemberRole, Candidate> e : job.question().candidates().entrySet()) {
+        for (Map.Entry<MemberRole, Candidate> e : request.question().candidates().entrySet()) {
             Verdict verdict = distinct.get(e.getValue());
             if (verdict == null) {
                 verdict = trial.judge(e.getValue());
@@ -184,37 +181,27 @@ final class Trials implements AutoCloseable {
         return verdicts;
     }
 
-    private void work() {
-        try {
-            while (true) {
-                Job job;
-                long request;
-                synchronized (this) {
-                    job = latest;
-                    request = requested;
-                    if (job == null || request == answered || closed) {
-                        ended();
-                        return;
-                    }
-                }
-                listener.decided(accept(job.question(), judgeOrWaive(job), request));
+    private void work() throws InterruptedException {
+        Request wanted;
+        long request;
+        synchronized (this) {
+            if (answered == requested) {
+                return;
             }
-        } catch (InterruptedException e) {
-            ended();
-        } catch (RuntimeException e) {
-            LOG.log(System.Logger.Level.ERROR, "Could not install the configuration", e);
-            ended();
+            wanted = Objects.requireNonNull(latest);
+            request = requested;
         }
+        listener.decided(accept(wanted.question(), judgeOrWaive(wanted), request));
     }
 
     /// An error of the trial itself must not freeze the configuration.
-    private Map<MemberRole, Verdict> judgeOrWaive(Job job) throws InterruptedException {
+    private Map<MemberRole, Verdict> judgeOrWaive(Request request) throws InterruptedException {
         try {
-            return judge(job);
+            return judge(request);
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "Could not try the configuration", e);
             Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);
-            job.question()
+            request.question()
                     .candidates()
                     .forEach((role, candidate) ->
                             verdicts.put(
@@ -259,17 +246,9 @@ final class Trials implements AutoCloseable {
                 .toList();
     }
 
-    private synchronized void ended() {
-        worker = null;
-        notifyAll();
-    }
-
     /// Ends the trial in progress, so that nothing is installed afterwards.
     @Override
-    public synchronized void close() {
-        closed = true;
-        if (worker != null) {
-            worker.interrupt();
-        }
+    public void close() {
+        worker.interrupt();
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.pg.config;
 
+import io.tamada.pg.process.Job;
 import io.tamada.pg.sql.KeptSession;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,10 +23,10 @@ final class WaitingCommits {
     private WaitingCommits() {}
 
     /// Writes a record now, and more in the background, at doubling intervals, while commits wait.
-    static void release(KeptSession session) {
+    static void release(KeptSession session, Job job) {
         try {
             session.execute(WRITE_WAL);
-            Thread.ofVirtual().name("waiting-commits").start(() -> repeat(session));
+            job.request(() -> repeat(session));
         } catch (SQLException e) {
             // The standby's next periodic report releases them.
         }

@@ -4,6 +4,8 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.PostgresInstance;
@@ -29,8 +31,9 @@ final class ConnectionCheck {
 
     private final TimeSource time;
     private final Changes changes;
+    private final Job job;
     private @Nullable OsProcess postmaster;
-    private boolean running;
+
     private boolean reloaded;
     private long attemptNanos;
     private @Nullable Finding finding;
@@ -46,8 +49,9 @@ final class ConnectionCheck {
             Activity activity,
             long postmasterSwitches) {}
 
-    ConnectionCheck(TimeSource time, Changes changes) {
-        this.time = time;
+    ConnectionCheck(Background background, Changes changes) {
+        time = background.time();
+        job = background.job("connection-check");
         this.changes = changes;
     }
 
@@ -96,11 +100,10 @@ final class ConnectionCheck {
                         ? RETRY_DELAY.toNanos()
                         : Math.clamp(
                                 limit.toNanos() / 5, RETRY_DELAY.toNanos(), INTERVAL_MAX.toNanos());
-        if (!running && now - attemptNanos >= interval) {
-            running = true;
+        if (job.isDue() && now - attemptNanos >= interval) {
             reloaded = false;
             attemptNanos = now;
-            Thread.ofVirtual().name("connection-check").start(() -> attempt(instance, server, now));
+            job.poll(Duration.ZERO, () -> attempt(instance, server, now));
         }
     }
 
@@ -142,7 +145,6 @@ final class ConnectionCheck {
 
     private void report(OsProcess server, @Nullable Finding found) {
         synchronized (this) {
-            running = false;
             Finding before = finding;
             if (!server.equals(postmaster) || (before == null && found == null)) {
                 return;
@@ -180,10 +182,14 @@ final class ConnectionCheck {
     /// Whether the connection timed out, was refused by the kernel, or was closed without a
     /// response.
     private static boolean isUnanswered(SQLException e) {
-        return e.getCause() instanceof SocketTimeoutException
-                || e.getCause() instanceof SocketException
-                || e.getCause() instanceof EOFException
-                || Sql.isLoginTimeout(e);
+        for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof SocketTimeoutException
+                    || cause instanceof SocketException
+                    || cause instanceof EOFException) {
+                return true;
+            }
+        }
+        return Sql.isLoginTimeout(e);
     }
 
     /// A deleted socket file blocks the agent, but not TCP clients.

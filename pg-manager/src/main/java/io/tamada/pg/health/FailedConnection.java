@@ -29,6 +29,10 @@ public record FailedConnection(Ending error, boolean stopped, @Nullable Since si
             if (sqlState.equals("57P03")) {
                 return STARTING;
             }
+            if (sqlState.startsWith("57")) {
+                // A timeout or a signal has ended the login.
+                return UNANSWERED;
+            }
             if (sqlState.startsWith("53")) {
                 return sqlState.equals("53300") ? NO_FREE_CONNECTION : NO_RESOURCES;
             }
@@ -74,6 +78,8 @@ public record FailedConnection(Ending error, boolean stopped, @Nullable Since si
         if (since.othersConnect || answersOverTcp) {
             return Cause.MONITORING_FAILS;
         }
-        return since.alive && since.authenticating ? Cause.LOGIN_REFUSED : Cause.NOT_ACCEPTING;
+        // A login that has no answer was not refused: the host or an authentication server may be
+        // slow.
+        return since.alive && since.authenticating ? Cause.MONITORING_FAILS : Cause.NOT_ACCEPTING;
     }
 }

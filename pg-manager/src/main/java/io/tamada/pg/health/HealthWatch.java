@@ -5,6 +5,7 @@ import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.Background;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.PostgresInstance;
@@ -28,16 +29,16 @@ public final class HealthWatch {
     private volatile ServerHealth health = ServerHealth.UNKNOWN;
 
     public HealthWatch(
-            TimeSource time,
+            Background background,
             ServerRuntimeState memory,
             MissingWalDetector walDetector,
             Changes changes,
             Supplier<PostgresInstance> instance) {
-        this.time = time;
+        time = background.time();
         this.memory = memory;
         this.walDetector = walDetector;
         this.instance = instance;
-        connections = new ConnectionCheck(time, changes);
+        connections = new ConnectionCheck(background, changes);
     }
 
     public ServerHealth health() {

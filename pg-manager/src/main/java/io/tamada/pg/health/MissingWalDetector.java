@@ -5,6 +5,8 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.bootstrap.SourceCheck;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.PostgresInstance;
@@ -39,10 +41,10 @@ public final class MissingWalDetector {
 
     private final TimeSource time;
     private final Changes changes;
+    private final Job job;
     private @Nullable OsProcess startup;
     private @Nullable Wait wait;
-    private boolean asking;
-    private long askedNanos;
+
     private @Nullable Finding finding;
     private @Nullable String error;
     private boolean delayed;
@@ -85,8 +87,9 @@ public final class MissingWalDetector {
 
     private record Finding(String problem, boolean archive, long sinceNanos) {}
 
-    public MissingWalDetector(TimeSource time, Changes changes) {
-        this.time = time;
+    public MissingWalDetector(Background background, Changes changes) {
+        time = background.time();
+        job = background.job("wal-supply");
         this.changes = changes;
     }
 
@@ -135,9 +138,7 @@ public final class MissingWalDetector {
         }
         Wait due = due(progress, source);
         if (due != null) {
-            Thread.ofVirtual()
-                    .name("wal-supply")
-                    .start(() -> answered(due, examine(instance, due.source(), due.file())));
+            job.poll(RETRY_DELAY, () -> answered(due, examine(instance, due.source(), due.file())));
         }
     }
 
@@ -161,7 +162,7 @@ public final class MissingWalDetector {
         int order = known == null ? 1 : progress.file().compareTo(known.file());
         if (known == null || order > 0 || !known.source().equals(source)) {
             finding = null;
-            askedNanos = now - RETRY_DELAY.toNanos();
+            job.dueIn(Duration.ZERO);
             wait = new Wait(progress.file(), source, now);
             return null;
         }
@@ -170,20 +171,12 @@ public final class MissingWalDetector {
             return null;
         }
         Duration stall = progress.waits() || source.position() != null ? STALL : LONG_STALL;
-        if (asking
-                || now - known.sinceNanos() < stall.toNanos()
-                || now - askedNanos < RETRY_DELAY.toNanos()) {
-            return null;
-        }
-        asking = true;
-        askedNanos = now;
-        return known;
+        return now - known.sinceNanos() < stall.toNanos() ? null : known;
     }
 
     private void answered(Wait about, Diagnosis diagnosis) {
         boolean gone = diagnosis.gone();
         synchronized (this) {
-            asking = false;
             if (about.equals(wait)) {
                 error = diagnosis.error();
                 delayed = diagnosis.delayed();
@@ -205,7 +198,7 @@ public final class MissingWalDetector {
 
     public static Diagnosis examine(PostgresInstance instance, Source source, String file) {
         try {
-            ControlFile.Read control = instance.control.readAll(ANSWER);
+            ControlFile.Read control = instance.control.recent(ANSWER);
             WalSegment segment =
                     control == null ? null : WalSegment.parse(file, control.segmentSize());
             if (segment == null || LocalWal.hasMoreToReplay(instance, segment)) {

@@ -6,8 +6,9 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.reconcile.Reconciler;
-import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -31,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// them. Only an operator can end a difference, so there is no order to give.
 public final class ServerReadBack {
 
-    private static final AlarmCode UNCHECKED = AlarmCode.warning("check_failed");
-
     private static final AlarmCode EDITED = AlarmCode.warning("configuration_file_edited");
 
     /// Long enough for standbys to connect after a start or a promotion.
@@ -51,6 +50,7 @@ public final class ServerReadBack {
     }
 
     private final TimeSource time;
+    private final Job job;
     private final Map<ServerCondition, Reconciler> conditions =
             new EnumMap<>(ServerCondition.class);
     private final Supplier<List<Path>> editedFiles;
@@ -60,13 +60,14 @@ public final class ServerReadBack {
     private final ReplicationLogin login = new ReplicationLogin();
     private final CertificateExpiry certificates = new CertificateExpiry();
     private @Nullable Subject subject;
-    private Deadline due;
-    private boolean checking;
+
     private List<String> observed = List.of();
     private volatile List<String> asynchronous = List.of();
     private volatile List<Problem> expiring = List.of();
 
-    public ServerReadBack(TimeSource time, Supplier<List<Path>> editedFiles) {
+    public ServerReadBack(Background background, Supplier<List<Path>> editedFiles) {
+        time = background.time();
+        job = background.job("server-read-back");
         this.editedFiles = editedFiles;
         edits =
                 new Reconciler(
@@ -84,11 +85,10 @@ public final class ServerReadBack {
         failures =
                 new Reconciler(
                         time,
-                        UNCHECKED,
+                        Background.CHECK_FAILED,
                         INTERVAL.multipliedBy(3),
                         "see the PostgreSQL log; until then the absence of these alarms means nothing");
-        this.time = time;
-        due = Deadline.after(time, INTERVAL);
+
         for (ServerCondition condition : ServerCondition.values()) {
             conditions.put(
                     condition, new Reconciler(time, condition.code, GRACE, condition.remedy));
@@ -112,24 +112,18 @@ public final class ServerReadBack {
                         instance, server.postmasterStart(), seen instanceof LocalPostgres.Primary);
         if (!now.equals(subject)) {
             subject = now;
-            due = Deadline.after(time, SHORT_INTERVAL);
+            job.dueIn(SHORT_INTERVAL);
         }
-        if (!checking && due.hasPassed()) {
-            checking = true;
-            due = Deadline.after(time, INTERVAL);
-            Upstream upstream =
-                    seen instanceof LocalPostgres.Standby standby && standby.isStreaming()
-                            ? standby.upstream()
-                            : null;
-            Thread.ofVirtual()
-                    .name("server-read-back")
-                    .start(() -> check(now, server.version(), upstream));
-        }
+        Upstream upstream =
+                seen instanceof LocalPostgres.Standby standby && standby.isStreaming()
+                        ? standby.upstream()
+                        : null;
+        job.poll(INTERVAL, () -> check(now, server.version(), upstream));
     }
 
     /// Has the next probes check again, because the server has loaded its files.
-    public synchronized void reloaded() {
-        due = due.within(SHORT_INTERVAL);
+    public void reloaded() {
+        job.dueWithin(SHORT_INTERVAL);
     }
 
     private void check(Subject checked, int version, @Nullable Upstream upstream) {
@@ -179,13 +173,15 @@ public final class ServerReadBack {
         if (checked.equals(subject)) {
             differences.retainOnly(found);
             found.forEach(difference -> differences.observed(difference, difference));
-            due = found.isEmpty() ? due : due.within(SHORT_INTERVAL);
+            if (!found.isEmpty()) {
+                job.dueWithin(SHORT_INTERVAL);
+            }
         }
     }
 
     private synchronized void ended(
             Subject checked, Set<String> checks, Map<String, String> errors) {
-        checking = false;
+
         if (checked.equals(subject)) {
             observed = checks.stream().filter(name -> !errors.containsKey(name)).toList();
             boolean _ =

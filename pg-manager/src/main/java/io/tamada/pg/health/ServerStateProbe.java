@@ -1,5 +1,6 @@
 package io.tamada.pg.health;
 
+import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
@@ -14,12 +15,14 @@ import io.tamada.pg.config.SyncSetting;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.rewind.SourceHistory;
 import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.slot.SlotProof;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
@@ -71,7 +74,16 @@ public final class ServerStateProbe {
     }
 
     public LocalPostgres look(PostgresInstance instance, Deadline by) throws InterruptedException {
-        Deadline within = by.within(PROBE_MAX);
+        LocalPostgres seen = probe(instance, by.within(PROBE_MAX));
+        if (!(seen instanceof LocalPostgres.Stopped)) {
+            memory.hostFaults.record(HostFaults.Subject.CONTROL_FILE, null);
+            memory.hostFaults.record(HostFaults.Subject.START, null);
+        }
+        return seen;
+    }
+
+    private LocalPostgres probe(PostgresInstance instance, Deadline within)
+            throws InterruptedException {
         if (memory.creation.isFilling()) {
             walDetector.reset();
             return new LocalPostgres.NoData(null);
@@ -171,18 +183,33 @@ public final class ServerStateProbe {
         }
 
         return new LocalPostgres.Stopped(
-                instance.control.read(within.remaining()),
+                controlOfStopped(instance, within),
                 crashed,
                 instance.data.hasRecoverySignal(),
                 instance.data.hasBackupLabel(),
                 memory.run.startFailure());
     }
 
+    /// Returns null if the file is damaged, or if a host fault says why it is unknown.
+    private @Nullable ControlData controlOfStopped(PostgresInstance instance, Deadline within)
+            throws InterruptedException {
+        try {
+            ControlData control = instance.control.read(within.remaining());
+            memory.hostFaults.record(HostFaults.Subject.CONTROL_FILE, null);
+            return control;
+        } catch (IOException e) {
+            memory.hostFaults.record(
+                    HostFaults.Subject.CONTROL_FILE,
+                    "could not examine the control file: " + Errors.text(e));
+            return null;
+        }
+    }
+
     private LocalPostgres stopping(PostgresInstance instance, Deadline within)
             throws InterruptedException {
         instance.sql.drop();
         return new LocalPostgres.Stopping(
-                instance.control.read(within.remaining()), wasPrimary(instance));
+                instance.control.ifKnown(within.remaining()), wasPrimary(instance));
     }
 
     private LocalPostgres starting(PostgresInstance instance, Deadline within)
@@ -190,7 +217,7 @@ public final class ServerStateProbe {
         Duration elapsed = memory.run.seenStarting(time.nanos());
         boolean standby = instance.data.hasRecoverySignal();
         return new LocalPostgres.Starting(
-                instance.control.read(within.remaining()),
+                instance.control.ifKnown(within.remaining()),
                 standby,
                 memory.role.upstream(),
                 elapsed);
@@ -235,8 +262,9 @@ public final class ServerStateProbe {
             return down(instance, within);
         }
         Duration elapsed = memory.run.seenUnresponsive(time.nanos());
+        ControlFile.Read control = instance.control.recent(within.remaining());
         return new LocalPostgres.Unresponsive(
-                instance.control.read(within.remaining()), wasPrimary(instance), elapsed, problem);
+                control == null ? null : control.control(), wasPrimary(instance), elapsed, problem);
     }
 
     /// Processes are running, but the data directory does not show their state.

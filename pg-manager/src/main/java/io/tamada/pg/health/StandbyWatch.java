@@ -3,6 +3,8 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.WalSender;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.OldNames;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Wakes the engine when a synchronous standby disconnects, or keeps commits waiting behind another
 /// standby. It polls only on a primary in synchronous mode that has a standby to spare, and costs
 /// far less than an HA cycle.
-public final class StandbyWatch implements AutoCloseable {
+public final class StandbyWatch {
     private static final Duration INTERVAL = Duration.ofMillis(400);
 
     /// @param standbys how many synchronous standbys the last probe has found
@@ -27,22 +29,26 @@ public final class StandbyWatch implements AutoCloseable {
 
     private final KeptSession session;
     private final Changes changes;
-    private @Nullable Target target;
-    private boolean polling;
-    private volatile boolean commitsWait;
+    private final Job job;
 
-    public StandbyWatch(KeptSession session, Changes changes) {
+    private volatile @Nullable Target target;
+
+    /// Where commits waited at the last poll; null if they did not.
+    private volatile @Nullable String blockedAt;
+
+    public StandbyWatch(Background background, KeptSession session, Changes changes) {
+        job = background.job("standby-watch");
         this.session = session;
         this.changes = changes;
     }
 
     public boolean commitsWait() {
-        return commitsWait;
+        return target != null && blockedAt != null;
     }
 
     /// Starts or ends the polling after a probe.
-    public synchronized void update(LocalPostgres seen, ClusterSettings cluster) {
-        target = null;
+    public void update(LocalPostgres seen, ClusterSettings cluster) {
+        Target wanted = null;
         if (seen instanceof LocalPostgres.Primary primary
                 && cluster.replication().isSynchronous()
                 && cluster.synchronousStandbyTimeout().isPositive()) {
@@ -54,41 +60,36 @@ public final class StandbyWatch implements AutoCloseable {
                                             && List.of("sync", "quorum")
                                                     .contains(sender.syncState()))
                             .count();
-            target =
+            wanted =
                     standbys > 0 && standbys < senders.size()
                             ? new Target(primary.server().version(), standbys)
                             : null;
         }
-        if (target != null && !polling) {
-            polling = true;
-            Thread.ofVirtual().name("standby-watch").start(this::poll);
+        target = wanted;
+        if (wanted != null) {
+            job.repeat(this::poll);
         }
     }
 
-    /// Returns null when the thread must end.
-    private synchronized @Nullable Target next() {
-        polling = target != null;
-        commitsWait = commitsWait && polling;
-        return target;
-    }
-
-    private void poll() {
-        String before = null;
-        for (Target now = next(); now != null; now = next()) {
-            try {
+    /// @return null when the polling ends
+    private @Nullable Duration poll() {
+        Target now = target;
+        String before = blockedAt;
+        try {
+            if (now != null) {
                 Sample sample = sample(now.version());
-                commitsWait = sample.blockedAt() != null;
+                blockedAt = sample.blockedAt();
                 if ((sample.standbys() < now.standbys() && sample.spares() > 0)
                         || (before != null && before.equals(sample.blockedAt()))) {
                     changes.notifyListeners();
                 }
-                before = sample.blockedAt();
-                Thread.sleep(INTERVAL);
-            } catch (SQLException | InterruptedException e) {
-                // The next probe finds out what is wrong, and starts the polling again.
-                close();
+                return INTERVAL;
             }
+        } catch (SQLException _) {
+            // The next probe finds out what is wrong, and starts the polling again.
         }
+        blockedAt = null;
+        return null;
     }
 
     /// `pg_stat_activity` is read only if a spare standby is ahead.
@@ -124,10 +125,5 @@ public final class StandbyWatch implements AutoCloseable {
                         row.getString("blocked_at"));
             }
         });
-    }
-
-    @Override
-    public synchronized void close() {
-        target = null;
     }
 }

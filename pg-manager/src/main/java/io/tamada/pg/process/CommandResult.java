@@ -17,6 +17,13 @@ public record CommandResult(int exitCode, String out, String err) {
         return exitCode == 0;
     }
 
+    /// Whether the program has said nothing about its subject: it did not run or did not finish. A
+    /// shell exits with 126 or 127 if it cannot run a program, as does the dynamic linker, and with
+    /// more than 128 after a signal.
+    public boolean isInconclusive() {
+        return exitCode < 0 || exitCode >= 126;
+    }
+
     /// Describes a failure in one line: how the command ended, and its last lines of output.
     public String problem(String what) {
         String output = lastLines(err.isBlank() ? out : err);

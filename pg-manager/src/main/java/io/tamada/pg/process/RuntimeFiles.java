@@ -13,7 +13,7 @@ import java.util.HexFormat;
 /// directory. They are in shared memory, not on a disk that may hang or be detached.
 public final class RuntimeFiles {
 
-    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+    static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
     private RuntimeFiles() {}
 

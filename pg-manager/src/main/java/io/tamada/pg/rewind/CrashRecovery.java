@@ -68,7 +68,8 @@ public final class CrashRecovery {
             return result.succeeded()
                     ? TaskResult.success()
                     : new TaskResult.Failed(
-                            result.problem("crash recovery in single-user mode"), false);
+                            result.problem("crash recovery in single-user mode"),
+                            result.isInconclusive());
         } catch (IOException e) {
             return new TaskResult.Failed("could not prepare crash recovery: " + e, true);
         }

@@ -8,7 +8,6 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.config.RecoverySettings;
 import io.tamada.pg.rewind.WalComparison.Local;
-import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.BranchStart;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
@@ -63,7 +62,7 @@ public final class DivergenceCheck {
             }
         }
         ControlData control =
-                memory.creation.isFilling() ? null : instance.control.read(by.remaining());
+                memory.creation.isFilling() ? null : instance.control.ifKnown(by.remaining());
         return control == null ? null : Local.of(control);
     }
 
@@ -117,7 +116,7 @@ public final class DivergenceCheck {
             boolean differs =
                     start != null
                             && new BranchStart(local.timeline(), start.from(), start.to())
-                                    .differs(instance.data, segmentSize(instance), connection);
+                                    .differs(instance.data, segmentSize(instance, by), connection);
             Lsn end =
                     comparison.needsEndOfWal()
                             ? new WalRecords(instance.data, instance.binaries, instance.runner)
@@ -127,9 +126,9 @@ public final class DivergenceCheck {
         }
     }
 
-    private static long segmentSize(PostgresInstance instance)
+    private static long segmentSize(PostgresInstance instance, Deadline by)
             throws SQLException, InterruptedException {
-        ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
+        ControlFile.Read control = instance.control.recent(by.remaining());
         if (control == null) {
             throw new SQLException("could not read the local control file");
         }

@@ -103,7 +103,7 @@ public final class Rewind {
         if (!stopped.succeeded()) {
             return stopped;
         }
-        ArchiveCommands archive = new ArchiveCommands(instance);
+
         String unarchived = delivery.rescue(instance, true);
         if (unarchived != null) {
             return new TaskResult.Failed(unarchived, true);
@@ -130,10 +130,11 @@ public final class Rewind {
                                 instance.rewindRole(),
                                 instance.settings.database);
                 ReadOnlyFiles readOnly = new ReadOnlyFiles(instance, address)) {
+            boolean restoresItself = restoresItself(instance);
             readOnly.makeWritable();
             instance.intents.write(
                     Intent.of(Intent.Kind.REWIND, instance.version().majorText(), Map.of()));
-            CommandResult result = rewind(instance, source, login, archive);
+            CommandResult result = rewind(instance, source, login, restoresItself);
             if (result.succeeded()) {
                 writeWal(instance, address);
             }
@@ -166,7 +167,13 @@ public final class Rewind {
     /// @return the failure; null on success
     private @Nullable TaskResult shutDownCleanly(PostgresInstance instance)
             throws InterruptedException {
-        ControlData control = instance.control.read(CONTROL_WAIT);
+        ControlData control;
+        try {
+            control = instance.control.read(CONTROL_WAIT);
+        } catch (IOException e) {
+            return new TaskResult.Failed(
+                    "could not examine the control file: " + Errors.text(e), true);
+        }
         if (control == null || control.state() != ControlData.State.IN_ARCHIVE_RECOVERY) {
             return null;
         }
@@ -180,16 +187,21 @@ public final class Rewind {
         return recovered.succeeded() ? null : recovered;
     }
 
-    private CommandResult rewind(
-            PostgresInstance instance, Upstream source, ToolLogin login, ArchiveCommands archive)
-            throws InterruptedException {
+    /// pg_rewind reads the configuration of the last start, which has no restore_command for a
+    /// primary.
+    private static boolean restoresItself(PostgresInstance instance)
+            throws IOException, InterruptedException {
         PgVersion version = instance.version();
         boolean ownConfig = !instance.settings.configDir.equals(instance.data.root());
-        // pg_rewind reads the configuration of the last start, which has no restore_command for a
-        // primary.
-        boolean restoresItself =
-                (version.atLeast(150_000) || (version.atLeast(130_000) && !ownConfig))
-                        && !instance.configured("restore_command").isEmpty();
+        return (version.atLeast(150_000) || (version.atLeast(130_000) && !ownConfig))
+                && !instance.configured("restore_command").isEmpty();
+    }
+
+    private CommandResult rewind(
+            PostgresInstance instance, Upstream source, ToolLogin login, boolean restoresItself)
+            throws InterruptedException {
+        PgVersion version = instance.version();
+        ArchiveCommands archive = new ArchiveCommands(instance);
         String restore =
                 RecoverySettings.standby(
                                 instance.settings,
@@ -265,7 +277,7 @@ public final class Rewind {
         return new TaskResult.Succeeded(lost == null ? null : lost.sentence());
     }
 
-    /// Another attempt may work if the data is unchanged and the source was the cause.
+    /// Another attempt may work if the data is unchanged, and the source or the host was the cause.
     private static TaskResult failed(
             PostgresInstance instance, ServerAddress address, CommandResult result)
             throws IOException, InterruptedException {
@@ -274,6 +286,9 @@ public final class Rewind {
             return new TaskResult.Failed(problem, false);
         }
         instance.intents.delete();
+        if (result.isInconclusive()) {
+            return new TaskResult.Failed(problem, true);
+        }
         boolean usable = instance.control.read(CONTROL_WAIT) != null;
         try {
             boolean healthy = SourceCheck.refusal(instance, address) == null;

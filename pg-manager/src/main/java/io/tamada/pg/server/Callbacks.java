@@ -39,6 +39,12 @@ public final class Callbacks {
     private final Lane ordinary = new Lane();
     private final Lane reloads = new Lane();
 
+    /// The leading role that the last event has left the scripts with; null for none.
+    private @Nullable MemberRole leading;
+
+    /// Whether `on_stop` has run before the end of the stop.
+    private boolean stopAnnounced;
+
     public Callbacks(CommandRunner runner) {
         this.runner = runner;
     }
@@ -48,7 +54,31 @@ public final class Callbacks {
         return one == other || (one.isPrimary() && other.isPrimary());
     }
 
-    public void call(ServerSettings settings, Event event, MemberRole role) {
+    /// Returns the role of a primary or standby leader that the scripts act on; null if they do
+    /// not.
+    synchronized @Nullable MemberRole leading() {
+        return leading;
+    }
+
+    /// Runs the `on_stop` of a stop that has not ended, and not again when it ends.
+    synchronized void stopsSoon(ServerSettings settings, MemberRole role) {
+        call(settings, Event.ON_STOP, role);
+        stopAnnounced = true;
+    }
+
+    public synchronized void call(ServerSettings settings, Event event, MemberRole role) {
+        if (event != Event.ON_RELOAD) {
+            boolean repeated = event == Event.ON_STOP && stopAnnounced;
+            stopAnnounced = false;
+            leading =
+                    event != Event.ON_STOP
+                                    && (role.isPrimary() || role == MemberRole.STANDBY_LEADER)
+                            ? role
+                            : null;
+            if (repeated) {
+                return;
+            }
+        }
         String configured = settings.callbacks.get(event.text());
         if (configured == null || configured.isBlank()) {
             return;

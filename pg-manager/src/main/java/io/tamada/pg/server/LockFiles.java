@@ -32,7 +32,7 @@ public final class LockFiles {
 
     /// Removes the lock files of the sockets that the server will create, unless they belong to
     /// another server.
-    void releaseSockets(Parameters written) throws InterruptedException {
+    void releaseSockets(Parameters written) throws IOException, InterruptedException {
         String parameter = "unix_socket_directories";
         // Asking the server binary takes longer.
         String own =

@@ -8,6 +8,7 @@ import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.DataWriters;
+import io.tamada.pg.process.HostException;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.LocalAddress;
 import io.tamada.pg.sql.ServerAddress;
@@ -110,6 +111,14 @@ public final class PostgresInstance {
         return null;
     }
 
+    /// Returns why a server that is stopped now could not be started again; null if programs can be
+    /// started.
+    public @Nullable String unstartable() throws InterruptedException {
+        CommandResult result =
+                runner.run(Command.of(binaries.path("postgres"), "--version"), Binaries.QUICK);
+        return result.isInconclusive() ? result.problem("postgres") : null;
+    }
+
     /// Returns null if the data directory is writable or can be created, otherwise the problem and
     /// its remedy.
     public @Nullable String unwritable() {
@@ -126,10 +135,12 @@ public final class PostgresInstance {
                 : "cannot create data directory " + directory + ": " + parent + notOurs();
     }
 
-    /// Returns why the data directory's content forbids populating it; null if it is a cluster, has
-    /// only PostgreSQL's files, or was left by a recorded clone or bootstrap.
+    /// Returns why the data directory's content forbids populating it; null if it is a cluster or a
+    /// part of one, has only PostgreSQL's files, or was left by a recorded clone or bootstrap.
     public @Nullable String foreignContent() {
-        return data.hasData() || intents.kind().fills() ? null : data.foreignContent();
+        return data.hasData() || data.hasRemains() || intents.kind().fills()
+                ? null
+                : data.foreignContent();
     }
 
     private static String notOurs() {
@@ -146,8 +157,11 @@ public final class PostgresInstance {
         }
     }
 
-    /// Returns a parameter's value from the configuration files; empty if it cannot be determined.
-    public String configured(String parameter) throws InterruptedException {
+    /// Returns a parameter's value from the configuration files; empty if PostgreSQL rejects them
+    /// or the name.
+    ///
+    /// @throws HostException if PostgreSQL could not be asked
+    public String configured(String parameter) throws HostException, InterruptedException {
         CommandResult result =
                 runner.run(
                         Command.of(
@@ -158,6 +172,9 @@ public final class PostgresInstance {
                                 "-C",
                                 parameter),
                         Binaries.QUICK);
+        if (result.isInconclusive()) {
+            throw new HostException(result.problem("postgres -C " + parameter));
+        }
         return result.succeeded() ? result.out().strip() : "";
     }
 

@@ -12,8 +12,10 @@ import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.ShellWords;
 import io.tamada.pg.health.ProgressMeter;
 import io.tamada.pg.health.ServerProcesses;
+import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.timeline.HistoryFiles;
@@ -44,6 +46,7 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
 """;
 
     private final TimeSource time;
+    private final Job configuring;
     private final ServerRuntimeState memory;
     private final Configuration configuration;
     private final Changes changes;
@@ -56,13 +59,14 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
     }
 
     Promotion(
-            TimeSource time,
+            Background background,
             ServerRuntimeState memory,
             Configuration configuration,
             Changes changes,
             TargetTimeline target) {
         this.target = target;
-        this.time = time;
+        time = background.time();
+        configuring = background.job("configure-primary");
         this.memory = memory;
         this.configuration = configuration;
         this.changes = changes;
@@ -194,16 +198,10 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
         configuration.changeRole(instance, MemberRole.PRIMARY);
         changes.notifyListeners();
         // Apply role-specific configuration in the background, so that clients need not wait.
-        Thread.ofVirtual()
-                .name("configure-primary")
-                .start(() -> {
-                    new IncompleteSegments(instance.data).afterPromotion();
-                    try {
-                        configuration.catchUp(instance);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        configuring.request(() -> {
+            new IncompleteSegments(instance.data).afterPromotion();
+            configuration.catchUp(instance);
+        });
         return TaskResult.success();
     }
 

@@ -4,11 +4,12 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.health.ProgressMeter;
 import io.tamada.pg.health.ServerProcesses;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Runs the checkpoint after a promotion, which `pg_rewind` on the other members waits for. At most
 /// one runs at a time.
@@ -24,24 +25,21 @@ public final class PromotionCheckpoint {
 
     private final TimeSource time;
     private final Changes changes;
-    private @Nullable Thread worker;
-    private long notBeforeNanos;
+    private final Job job;
     private volatile boolean stalled;
 
-    public PromotionCheckpoint(TimeSource time, Changes changes) {
-        this.time = time;
+    public PromotionCheckpoint(Background background, Changes changes) {
+        time = background.time();
         this.changes = changes;
-        notBeforeNanos = time.nanos();
+        job = background.job("promotion-checkpoint");
     }
 
     /// Returns immediately.
-    public synchronized void start(PostgresInstance instance) {
-        if (worker == null && time.nanos() - notBeforeNanos >= 0) {
-            worker = Thread.ofVirtual().name("promotion-checkpoint").start(() -> run(instance));
-        }
+    public void start(PostgresInstance instance) {
+        job.poll(Duration.ZERO, () -> run(instance));
     }
 
-    private void run(PostgresInstance instance) {
+    private void run(PostgresInstance instance) throws InterruptedException {
         boolean done = false;
         try {
             ProgressMeter meter =
@@ -62,20 +60,11 @@ public final class PromotionCheckpoint {
                     System.Logger.Level.WARNING,
                     "The checkpoint after the promotion has not completed, and will be requested again: {0}",
                     Sql.problem(e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } finally {
-            ended(done);
-        }
-    }
-
-    private void ended(boolean done) {
-        synchronized (this) {
-            worker = null;
             stalled = false;
-            notBeforeNanos = time.nanos() + (done ? 0 : PAUSE_AFTER_FAILURE.toNanos());
+            job.dueIn(done ? Duration.ZERO : PAUSE_AFTER_FAILURE);
+            changes.notifyListeners();
         }
-        changes.notifyListeners();
     }
 
     public List<Problem> problems() {
@@ -87,9 +76,7 @@ public final class PromotionCheckpoint {
                 : List.of();
     }
 
-    public synchronized void close() {
-        if (worker != null) {
-            worker.interrupt();
-        }
+    public void close() {
+        job.interrupt();
     }
 }

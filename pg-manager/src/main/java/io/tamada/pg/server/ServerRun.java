@@ -60,6 +60,12 @@ public final class ServerRun {
         return life.get().startFailure();
     }
 
+    /// Whether the server last seen running still is.
+    boolean isUp() {
+        OsProcess up = life.get().up();
+        return up != null && up.isAlive();
+    }
+
     /// Whether the server last seen running was asked to stop.
     public boolean isLeaving() {
         Life now = life.get();

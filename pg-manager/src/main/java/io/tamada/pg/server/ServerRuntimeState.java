@@ -17,4 +17,5 @@ public final class ServerRuntimeState {
     public final TaskProblems taskProblems = new TaskProblems();
     public final Checkpointer checkpointer = new Checkpointer();
     public final Fences fences = new Fences();
+    public final HostFaults hostFaults = new HostFaults();
 }

@@ -79,7 +79,11 @@ public final class ServerStart {
             obstacle = StartObstacles.inconsistent(instance);
         }
         if (obstacle == null && mode instanceof Mode.Standby) {
-            obstacle = StartObstacles.targetedRecovery(instance);
+            try {
+                obstacle = StartObstacles.targetedRecovery(instance);
+            } catch (IOException e) {
+                return blocked(e, fence);
+            }
         }
         if (obstacle == null && instance.postmaster.isSingleUser()) {
             obstacle =
@@ -97,9 +101,10 @@ public final class ServerStart {
         TaskResult result =
                 configuration.startOrFallBack(instance, () -> attempt(instance, mode, by, fence));
         // A fallback that failed too has recorded its own error.
-        return result instanceof TaskResult.Failed(String problem, boolean retry)
-                ? failed(problem, retry)
-                : result;
+        if (result instanceof TaskResult.Failed(String problem, _)) {
+            memory.run.failedToStart(problem);
+        }
+        return result;
     }
 
     private TaskResult attempt(PostgresInstance instance, Mode mode, Deadline by, long fence)
@@ -119,8 +124,17 @@ public final class ServerStart {
             OsProcess process = launch(instance, parameters, fence);
             return process == null ? died(log) : awaitReady(instance, process, log, by);
         } catch (IOException e) {
-            return failed("could not start PostgreSQL: " + e, true);
+            return blocked(e, fence);
         }
+    }
+
+    /// The server was not run, so this says nothing about its data.
+    private TaskResult blocked(IOException e, long fence) {
+        String problem = "could not start PostgreSQL: " + e;
+        memory.run.failedToStart(problem);
+        boolean byHost = HostFaults.mayPass(e) && memory.fences.count() == fence;
+        memory.hostFaults.record(HostFaults.Subject.START, byHost ? problem : null);
+        return new TaskResult.Failed(problem, true);
     }
 
     private Parameters write(PostgresInstance instance, Mode mode)
@@ -234,6 +248,7 @@ public final class ServerStart {
     }
 
     private TaskResult failed(String problem, boolean retry) {
+        memory.hostFaults.record(HostFaults.Subject.START, null);
         memory.run.failedToStart(problem);
         return new TaskResult.Failed(problem, retry);
     }

@@ -30,7 +30,7 @@ public final class ServerStop {
     private static final Duration POLL = Duration.ofMillis(5);
     private static final int CHECKPOINTS_MAX = 3;
     private static final Duration QUICK_CHECKPOINT = Duration.ofMillis(200);
-    private static final Duration CONTROL_WAIT = Duration.ofSeconds(5);
+    private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
 
     private static final Duration IMMEDIATE_WAIT = Duration.ofSeconds(10);
 
@@ -218,7 +218,7 @@ public final class ServerStop {
                 return false;
             }
             if (!notified) {
-                ControlData control = instance.control.read(CONTROL_WAIT);
+                ControlData control = instance.control.ifKnown(CONTROL_WAIT);
                 if (control != null && control.shutdown() != null) {
                     notified = true;
                     changes.notifyListeners();

@@ -10,6 +10,7 @@ import io.tamada.pg.health.ServerProcesses;
 import io.tamada.pg.health.SqlProbe;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
+import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -136,8 +137,16 @@ final class ShutdownWatch {
         return switch (remainder) {
             case THIS_RUN -> false;
             case NEXT_RUN -> true;
-            case AGENT -> !new ArchiveCommands(instance).command().isEmpty();
+            case AGENT -> agentCanArchive();
         };
+    }
+
+    private boolean agentCanArchive() throws InterruptedException {
+        try {
+            return !new ArchiveCommands(instance).command().isEmpty();
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /// No more WAL is written, so the senders of healthy standbys all show the same, highest

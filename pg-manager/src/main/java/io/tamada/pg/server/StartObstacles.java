@@ -1,6 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.pg.storage.Intent;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ public final class StartObstacles {
         return kind.fills() || kind == Intent.Kind.REWIND
                 ? "an interrupted "
                         + kind.name().toLowerCase(Locale.ROOT)
-                        + " has left the data inconsistent: reinitialize this member"
+                        + " has left the data inconsistent"
                 : null;
     }
 
@@ -32,7 +33,7 @@ public final class StartObstacles {
     ///
     /// @return null unless a point-in-time recovery was prepared outside the agent
     static @Nullable String targetedRecovery(PostgresInstance instance)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         boolean modern = instance.data.version().atLeast(120_000);
         boolean prepared =
                 modern

@@ -18,6 +18,8 @@ import io.tamada.pg.bootstrap.Bootstrap;
 import io.tamada.pg.bootstrap.Cloning;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.RecoverySettings;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.rewind.CrashRecovery;
 import io.tamada.pg.rewind.Rewind;
 import io.tamada.pg.slot.LogicalSlotCopy;
@@ -47,9 +49,10 @@ public final class Tasks {
     private final LogicalSlotCopy logicalSlots;
     private final SlotProof slotProof;
     private final Delivery delivery;
+    private final Job settling;
 
     public Tasks(
-            TimeSource time,
+            Background background,
             ServerRuntimeState memory,
             Configuration configuration,
             Changes changes,
@@ -57,13 +60,15 @@ public final class Tasks {
             SlotProof slotProof,
             Delivery delivery,
             TargetTimeline target) {
+        TimeSource time = background.time();
+        settling = background.job("settle-server");
         this.delivery = delivery;
         this.memory = memory;
         this.configuration = configuration;
         this.callbacks = callbacks;
         start = new ServerStart(time, memory, configuration, changes);
         stop = new ServerStop(time, memory, changes, callbacks);
-        promotion = new Promotion(time, memory, configuration, changes, target);
+        promotion = new Promotion(background, memory, configuration, changes, target);
         bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);
         cloning = new Cloning(memory);
         rewind = new Rewind(memory, stop, delivery);
@@ -166,11 +171,12 @@ public final class Tasks {
         if (retry) {
             return ServerAlarms.REWIND_FAILED.problem(
                     "the data must be rewound, but " + problem,
-                    "check that postgresql.authentication.rewind can log in to the leader, or reinitialize this member");
+                    "check that postgresql.authentication.rewind can log in to the leader, and this host's free space and limits; the agent retries");
         }
         // The alarm for half-rewound data does not know the cause.
         return instance.intents.kind() == Intent.Kind.REWIND
-                ? ServerAlarms.REWIND_FAILED.problem(problem, "reinitialize this member")
+                ? ServerAlarms.REWIND_FAILED.problem(
+                        problem, "remove the cause before the data is replaced")
                 : null;
     }
 
@@ -232,23 +238,10 @@ public final class Tasks {
                 runCallback(instance, event);
             }
             case TaskResult.StillStarting _ -> memory.callbacks.defer(event);
-            case TaskResult.Failed _ -> {
-                progress.state(whenFailed);
-                startFailed(instance);
-            }
+            case TaskResult.Failed _ -> progress.state(whenFailed);
             case TaskResult.Cancelled _ -> {}
         }
         return result;
-    }
-
-    /// A leader whose server does not start gives up its key.
-    private void startFailed(PostgresInstance instance) {
-        MemberRole previous = memory.callbacks.role();
-        if (previous != null
-                && (previous.isPrimary() || previous == MemberRole.STANDBY_LEADER)
-                && Callbacks.isSameRole(previous, memory.role.current())) {
-            configuration.changeRole(instance, MemberRole.DEMOTED);
-        }
     }
 
     private void settle(PostgresInstance instance) throws InterruptedException {
@@ -273,18 +266,14 @@ public final class Tasks {
             return;
         }
         // The probing thread must not wait for disk I/O.
-        Thread.ofVirtual()
-                .name("settle-server")
-                .start(() -> {
-                    try {
-                        if (event != null) {
-                            configuration.started(instance);
-                        }
-                        settle(instance);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        if (event != null || !settling.isRunning()) {
+            settling.request(() -> {
+                if (event != null) {
+                    configuration.started(instance);
+                }
+                settle(instance);
+            });
+        }
     }
 
     private TaskResult restart(
@@ -295,12 +284,14 @@ public final class Tasks {
             long fence)
             throws InterruptedException {
         // A restart for another upstream is the policy's, and does not depend on a trial.
-        String obstacle =
-                instance.postmaster.find() == null
-                        ? null
-                        : upstream == null
-                                ? configuration.restartRefusal(instance)
-                                : configuration.restartObstacle(instance);
+        boolean runs = instance.postmaster.find() != null;
+        String obstacle = runs ? instance.unstartable() : null;
+        if (runs && obstacle == null) {
+            obstacle =
+                    upstream == null
+                            ? configuration.restartRefusal(instance)
+                            : configuration.restartObstacle(instance);
+        }
         if (obstacle != null) {
             return new TaskResult.Failed(
                     "restart refused, the server keeps running: " + obstacle, true);

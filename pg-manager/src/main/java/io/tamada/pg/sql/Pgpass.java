@@ -4,6 +4,8 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.Credentials;
 import io.tamada.pg.Secret;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -59,6 +61,36 @@ public final class Pgpass {
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rwx------")));
         }
-        DurableFiles.write(file, lines, DurableFiles.OWNER_ONLY);
+        try {
+            DurableFiles.write(file, lines, DurableFiles.OWNER_ONLY);
+        } catch (IOException e) {
+            if (!Files.isRegularFile(file)
+                    || !Files.getPosixFilePermissions(file).equals(DurableFiles.OWNER_ONLY)) {
+                throw e;
+            }
+            overwrite(file, lines);
+        }
+    }
+
+    /// A full disk has no room for a second file, but the block of this one can be written again. A
+    /// reader that sees half of the change fails to log in once.
+    private static void overwrite(Path file, String lines) throws IOException {
+        byte[] bytes = lines.getBytes(StandardCharsets.UTF_8);
+        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rws")) {
+            open.write(bytes);
+            open.setLength(bytes.length);
+        }
+    }
+
+    /// Creates the file if it is missing, so that a primary has it when it becomes a standby on a
+    /// full disk.
+    public static void reserve(Path file) {
+        try {
+            if (Files.notExists(file)) {
+                write(file, "# No upstream.\n");
+            }
+        } catch (IOException _) {
+            // A standby reports this when it needs the file.
+        }
     }
 }

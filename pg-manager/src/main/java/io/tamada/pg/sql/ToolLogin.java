@@ -2,11 +2,11 @@ package io.tamada.pg.sql;
 
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.Credentials;
+import io.tamada.pg.process.ScratchDirectory;
 import io.tamada.pg.server.PostgresInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -30,11 +30,7 @@ public final class ToolLogin implements AutoCloseable {
     public static ToolLogin to(
             PostgresInstance instance, ServerAddress address, Credentials role, String database)
             throws IOException, InterruptedException {
-        Path directory =
-                Files.createTempDirectory(
-                        "tamada-",
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwx------")));
+        Path directory = ScratchDirectory.create("tamada-");
         ConnInfo info =
                 ConnInfo.to(address, role, database)
                         .put("application_name", PROGRAM)

@@ -4,6 +4,7 @@ import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,14 @@ final class ControlBytes {
             }
         }
         return null;
+    }
+
+    /// Whether the bytes are a control file of any version.
+    static boolean hasChecksum(ByteBuffer bytes) {
+        ByteBuffer ordered = bytes.duplicate().order(ByteOrder.nativeOrder());
+        return IntStream.iterate(
+                        REST, at -> at + Integer.BYTES <= ordered.limit(), at -> at + Integer.BYTES)
+                .anyMatch(at -> hasChecksumAt(ordered, at));
     }
 
     private static boolean hasChecksumAt(ByteBuffer bytes, int at) {

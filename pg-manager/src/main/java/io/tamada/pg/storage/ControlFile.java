@@ -1,20 +1,28 @@
 package io.tamada.pg.storage;
 
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.process.HostException;
 import io.tamada.pg.server.Binaries;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the control file of a data directory with `pg_controldata`.
@@ -26,14 +34,19 @@ public final class ControlFile {
     /// The significant part of the file.
     private static final int BYTES = 512;
 
+    private static final Duration TOOL_TIMEOUT = Duration.ofSeconds(30);
+
     private static final Map<String, String> ENGLISH = Map.of("LANG", "C", "LC_ALL", "C");
 
     private final DataDirectory data;
     private final Binaries binaries;
     private final CommandRunner runner;
-    private @Nullable Read last;
-    private @Nullable ControlBytes beforeShutdown;
-    private @Nullable Decoded decoded;
+    private volatile @Nullable Read last;
+    private volatile @Nullable ControlBytes beforeShutdown;
+    private volatile @Nullable Decoded decoded;
+    private @Nullable Run running;
+
+    private record Run(ByteBuffer bytes, FutureTask<@Nullable Read> result) {}
 
     private record Decoded(ByteBuffer bytes, ControlData control) {}
 
@@ -51,25 +64,50 @@ public final class ControlFile {
         this.runner = runner;
     }
 
-    /// Returns null if the file is missing or invalid.
-    public synchronized @Nullable ControlData read(Duration atMost) throws InterruptedException {
+    /// Returns the content; null if the file is missing or damaged.
+    ///
+    /// @throws IOException if that is not known within this time
+    public @Nullable ControlData read(Duration atMost) throws IOException, InterruptedException {
         ByteBuffer bytes = bytes();
-        if (decoded != null && decoded.bytes().equals(bytes)) {
-            return decoded.control();
+        Decoded known = decoded;
+        if (known != null && known.bytes().equals(bytes)) {
+            return known.control();
         }
-        ControlData plain =
-                bytes == null || beforeShutdown == null ? null : beforeShutdown.atShutdown(bytes);
-        if (bytes != null && plain != null && last != null) {
-            decoded = new Decoded(bytes, withShutdown(plain, last.segmentSize(), atMost));
-            return decoded.control();
+        ControlBytes before = beforeShutdown;
+        Read earlier = last;
+        ControlData plain = bytes == null || before == null ? null : before.atShutdown(bytes);
+        if (bytes != null && plain != null && earlier != null) {
+            ControlData control = withShutdown(plain, earlier.segmentSize(), atMost);
+            decoded = new Decoded(bytes, control);
+            return control;
         }
         Read read = readAll(atMost);
         return read == null ? null : read.control();
     }
 
+    /// Returns the content, for a caller that asks again anyway; null if it is unknown, or the file
+    /// is missing or damaged.
+    public @Nullable ControlData ifKnown(Duration atMost) throws InterruptedException {
+        try {
+            return read(atMost);
+        } catch (IOException _) {
+            return null;
+        }
+    }
+
+    /// Returns the content, or else the last that was read; null if there is none. The system
+    /// identifier and the segment size of a running server do not change.
+    public @Nullable Read recent(Duration atMost) throws InterruptedException {
+        try {
+            return readAll(atMost);
+        } catch (IOException _) {
+            return last;
+        }
+    }
+
     /// Does now what reading the result of a primary's shutdown would otherwise need.
-    public synchronized void expectShutdown(Duration atMost) throws InterruptedException {
-        Read read = readAll(atMost);
+    public void expectShutdown(Duration atMost) throws InterruptedException {
+        Read read = recent(atMost);
         beforeShutdown = read == null ? null : ControlBytes.ofPrimary(read.bytes(), read.control());
         if (read != null && beforeShutdown != null) {
             // A rehearsal with the last checkpoint record.
@@ -86,35 +124,69 @@ public final class ControlFile {
         return Long.parseLong(values.getOrDefault("Bytes per WAL segment", "16777216"));
     }
 
-    public synchronized @Nullable Read readAll(Duration atMost) throws InterruptedException {
-        ByteBuffer bytes = bytes();
-        if (bytes == null) {
-            return null;
+    /// Like [#read], with all values.
+    public @Nullable Read readAll(Duration atMost) throws IOException, InterruptedException {
+        long end = System.nanoTime() + atMost.toNanos();
+        while (true) {
+            ByteBuffer bytes = bytes();
+            Read known = last;
+            if (bytes == null) {
+                return null;
+            }
+            if (known != null && known.bytes().equals(bytes)) {
+                return known;
+            }
+            Run run = runFor(bytes);
+            try {
+                Read read = run.result().get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+                if (run.bytes().equals(bytes)) {
+                    return read;
+                }
+            } catch (TimeoutException _) {
+                throw new HostException("pg_controldata has not answered yet");
+            } catch (ExecutionException e) {
+                throw new HostException(Errors.text(Objects.requireNonNullElse(e.getCause(), e)));
+            }
         }
-        Read known = last;
-        if (known != null && known.bytes().equals(bytes)) {
-            return known;
+    }
+
+    /// A run outlasts the caller's wait, so that the next caller gets the answer of a slow one.
+    private synchronized Run runFor(ByteBuffer bytes) {
+        Run run = running;
+        if (run == null || run.result().isDone()) {
+            run = new Run(bytes, new FutureTask<>(() -> explain(bytes)));
+            running = run;
+            Thread.ofVirtual().name("pg_controldata").start(run.result());
         }
+        return run;
+    }
+
+    /// Only the bytes can prove damage: the tool fails in the same way for many other reasons.
+    private @Nullable Read explain(ByteBuffer bytes) throws IOException, InterruptedException {
         Command command =
                 Command.of(binaries.path("pg_controldata"), data.root().toString()).with(ENGLISH);
-        CommandResult result = runner.run(command, atMost);
-        if (!result.succeeded()) {
-            return null;
-        }
+        CommandResult result = runner.run(command, TOOL_TIMEOUT);
         Map<String, String> values = parse(result.out());
-        ControlData plain = control(values);
-        if (plain == null) {
+        ControlData plain = result.succeeded() ? control(values) : null;
+        if (plain == null && !ControlBytes.hasChecksum(bytes)) {
             return null;
         }
-        Read read = new Read(bytes, values, withShutdown(plain, segmentSize(values), atMost));
+        if (plain == null) {
+            throw new HostException(
+                    result.succeeded()
+                            ? "the output of pg_controldata is incomplete"
+                            : result.problem("pg_controldata"));
+        }
+        Read read = new Read(bytes, values, withShutdown(plain, segmentSize(values), TOOL_TIMEOUT));
         last = read;
         return read;
     }
 
-    private @Nullable ByteBuffer bytes() {
+    /// Returns null if the file is missing.
+    private @Nullable ByteBuffer bytes() throws IOException {
         try (InputStream in = Files.newInputStream(data.file("global/pg_control"))) {
             return ByteBuffer.wrap(in.readNBytes(BYTES)).asReadOnlyBuffer();
-        } catch (IOException e) {
+        } catch (NoSuchFileException _) {
             return null;
         }
     }
@@ -165,7 +237,7 @@ public final class ControlFile {
                     Timeline.of(
                             Integer.parseInt(
                                     values.getOrDefault("Latest checkpoint's TimeLineID", ""))),
-                    recoveryEnd.equals("0/0") ? null : Lsn.parse(recoveryEnd),
+                    Lsn.parse(recoveryEnd).isZero() ? null : Lsn.parse(recoveryEnd),
                     recoveryTimeline.equals("0")
                             ? null
                             : Timeline.of(Integer.parseInt(recoveryTimeline)),

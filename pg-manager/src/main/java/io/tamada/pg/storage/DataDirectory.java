@@ -162,7 +162,7 @@ public final class DataDirectory {
                             root
                                     + " contains files that do not belong to PostgreSQL, such as "
                                     + name
-                                    + ": empty it or set postgresql.data_dir to another path")
+                                    + ": set postgresql.data_dir to another path, or move the files away")
                     .orElse(null);
         } catch (IOException e) {
             return "could not read data directory "
@@ -188,6 +188,7 @@ public final class DataDirectory {
         return OWN_NAMES.contains(name)
                 || name.startsWith("pg_")
                 || name.startsWith("PG_")
+                || name.startsWith("tamada.")
                 || name.startsWith("postgresql.")
                 || name.endsWith(".conf")
                 || name.endsWith(".backup")

@@ -3,6 +3,8 @@ package io.tamada.pg.storage;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.server.ServerRuntimeState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -33,7 +36,6 @@ public final class StorageProbe implements AutoCloseable {
 
     private static final Duration OVERDUE = Duration.ofSeconds(3);
     private static final int BLOCK = 8192;
-    private static final long STACK_BYTES = 128 * 1024;
 
     /// Base backups and `pg_rewind` skip files with this name, in case one is left behind.
     private static final String NAME = "pgsql_tmp.tamada";
@@ -43,9 +45,11 @@ public final class StorageProbe implements AutoCloseable {
     private final Supplier<DataDirectory> data;
     private final Supplier<@Nullable String> detachment;
     private final Runnable changed;
-    private final Runnable upkeep;
-    private @Nullable Thread thread;
-    private boolean closed;
+    private final Job.Work upkeep;
+    private final Job job;
+
+    /// Whether the last check has failed.
+    private volatile boolean suspected;
 
     /// The start time of the write in progress; null if there is none.
     private volatile @Nullable Long busySince;
@@ -58,13 +62,14 @@ public final class StorageProbe implements AutoCloseable {
     /// @param changed called when a fault appears or clears
     /// @param upkeep called periodically, for other disk work that may hang
     public StorageProbe(
-            TimeSource time,
+            Background background,
             ServerRuntimeState memory,
             Supplier<DataDirectory> data,
             Supplier<@Nullable String> detachment,
             Runnable changed,
-            Runnable upkeep) {
-        this.time = time;
+            Job.Work upkeep) {
+        time = background.time();
+        job = background.blockingJob("storage-probe");
         this.memory = memory;
         this.data = data;
         this.detachment = detachment;
@@ -74,7 +79,9 @@ public final class StorageProbe implements AutoCloseable {
 
     /// Returns the known fault; null if there is none. The first call starts the probe.
     public @Nullable StorageFault fault() {
-        start();
+        if (!job.isRunning()) {
+            job.repeat(this::probe);
+        }
         long now = time.nanos();
         Long busy = busySince;
         if (busy != null && now - busy > OVERDUE.toNanos()) {
@@ -95,44 +102,32 @@ public final class StorageProbe implements AutoCloseable {
                         known.problem(), true, Duration.ofNanos(now - known.sinceNanos()));
     }
 
-    private synchronized void start() {
-        if (thread == null && !closed) {
-            thread =
-                    Thread.ofPlatform()
-                            .daemon()
-                            .name("storage-probe")
-                            .stackSize(STACK_BYTES)
-                            .start(this::probeLoop);
-        }
-    }
-
-    private void probeLoop() {
-        boolean suspected = false;
+    /// @return the pause before the next probe
+    private Duration probe() throws IOException, SQLException, InterruptedException {
+        long begun = time.nanos();
+        boolean detached;
+        String problem;
+        busySince = begun;
         try {
-            while (true) {
-                long begun = time.nanos();
-                busySince = begun;
-                boolean detached = !memory.creation.isFilling() && detachment.get() != null;
-                String problem = detached ? null : problem();
-                busySince = null;
-                Found before = found;
-                if (problem == null) {
-                    found = null;
-                } else if (suspected) {
-                    found = new Found(problem, before == null ? begun : before.sinceNanos());
-                }
-                if (detached || (before == null) != (found == null)) {
-                    changed.run();
-                }
-                if (!detached) {
-                    upkeep.run();
-                }
-                suspected = problem != null;
-                Thread.sleep(suspected ? RETRY_DELAY : PAUSE);
-            }
-        } catch (InterruptedException e) {
-            // Closed.
+            detached = !memory.creation.isFilling() && detachment.get() != null;
+            problem = detached ? null : problem();
+        } finally {
+            busySince = null;
         }
+        Found before = found;
+        if (problem == null) {
+            found = null;
+        } else if (suspected) {
+            found = new Found(problem, before == null ? begun : before.sinceNanos());
+        }
+        suspected = problem != null;
+        if (detached || (before == null) != (found == null)) {
+            changed.run();
+        }
+        if (!detached) {
+            upkeep.run();
+        }
+        return suspected ? RETRY_DELAY : PAUSE;
     }
 
     /// Probes the disks. Returns null if they are healthy or there is no data.
@@ -220,10 +215,7 @@ public final class StorageProbe implements AutoCloseable {
 
     /// Stops the probe. A hung write is abandoned with its thread.
     @Override
-    public synchronized void close() {
-        closed = true;
-        if (thread != null) {
-            thread.interrupt();
-        }
+    public void close() {
+        job.interrupt();
     }
 }

@@ -144,7 +144,8 @@ public final class HistoryFiles {
 
     /// The archive may have a file of this name and refuse another. The server's archiver would
     /// then never get past it, so the agent delivers the file where it can.
-    private boolean spool(PostgresInstance instance, int timeline) throws InterruptedException {
+    private boolean spool(PostgresInstance instance, int timeline)
+            throws IOException, InterruptedException {
         if (new ArchiveCommands(instance).command().isEmpty()) {
             return false;
         }

@@ -3,6 +3,8 @@ package io.tamada.pg.timeline;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
@@ -23,7 +25,12 @@ public final class OriginFile {
 
     private final AtomicReference<@Nullable TimelineOrigin> unsaved = new AtomicReference<>();
     private volatile @Nullable TimelineOrigin current;
+    private final Job job;
     private boolean failing;
+
+    public OriginFile(Background background) {
+        job = background.job("timeline-origin");
+    }
 
     public @Nullable TimelineOrigin current() {
         return current;
@@ -51,7 +58,7 @@ public final class OriginFile {
     public void store(PostgresInstance instance, TimelineOrigin origin) {
         unsaved.set(origin);
         current = origin;
-        Thread.ofVirtual().name("timeline-origin").start(() -> flush(instance));
+        job.request(() -> flush(instance));
     }
 
     /// Completes a write. After a failure, the engine finds the old content and stores it again.

@@ -8,6 +8,8 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.RecoverySettings;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.server.PostgresInstance;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -16,7 +18,6 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,7 +43,7 @@ public final class TargetTimeline {
     private static final Duration RESTORE_INTERVAL = Duration.ofSeconds(5);
 
     private final TimeSource time;
-    private final AtomicBoolean restoring = new AtomicBoolean();
+    private final Job restoring;
     private volatile NavigableSet<Integer> cluster = new TreeSet<>();
 
     /// The newest history file at the last start. No file up to it is a reason to restart again.
@@ -53,13 +54,13 @@ public final class TargetTimeline {
 
     // Used only by the probing thread.
     private Deadline stalledAfter;
-    private Deadline nextRestore;
+
     private boolean outdated;
 
-    public TargetTimeline(TimeSource time) {
-        this.time = time;
+    public TargetTimeline(Background background) {
+        time = background.time();
         stalledAfter = Deadline.after(time, STALLED);
-        nextRestore = Deadline.after(time, Duration.ZERO);
+        restoring = background.job("restore-history");
     }
 
     /// @param timelines the cluster's timelines; empty if unknown
@@ -230,29 +231,13 @@ public final class TargetTimeline {
 
     /// A pinned server does not look for new timelines in the archive.
     private void fetchInBackground(PostgresInstance instance, int pinned) {
-        if (!nextRestore.hasPassed() || !restoring.compareAndSet(false, true)) {
-            return;
-        }
-        nextRestore = Deadline.after(time, RESTORE_INTERVAL);
-        Thread.ofVirtual()
-                .name("restore-history")
-                .start(() -> {
-                    try {
+        restoring.poll(
+                RESTORE_INTERVAL,
+                () ->
                         fetch(
                                 instance,
                                 instance.files.writtenRecoverySetting("restore_command"),
-                                pinned);
-                    } catch (IOException e) {
-                        LOG.log(
-                                System.Logger.Level.WARNING,
-                                "Could not restore a timeline history file: {0}",
-                                e.toString());
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    } finally {
-                        restoring.set(false);
-                    }
-                });
+                                pinned));
     }
 
     /// Returns the timeline in the configuration file; 0 if it is not a number.

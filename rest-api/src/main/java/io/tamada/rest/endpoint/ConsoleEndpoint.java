@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /// Serves the web console's files from this jar.
 ///
@@ -43,7 +43,9 @@ public final class ConsoleEndpoint {
                     "js", "text/javascript; charset=utf-8",
                     "svg", "image/svg+xml");
 
-    private final Map<String, Response> files = new ConcurrentHashMap<>();
+    /// Read at startup, because an update of the package removes the jar.
+    private final Map<String, Response> files =
+            FILES.stream().collect(Collectors.toMap(name -> name, ConsoleEndpoint::response));
 
     Response file(Request request) {
         String name =
@@ -56,9 +58,7 @@ public final class ConsoleEndpoint {
             // The page uses relative URLs, because a proxy may add a path prefix.
             return Response.status(308).with("Location", "console/");
         }
-        return FILES.contains(name)
-                ? files.computeIfAbsent(name, ConsoleEndpoint::response)
-                : Response.text(404, "Not found");
+        return files.getOrDefault(name, Response.text(404, "Not found"));
     }
 
     private static Response response(String name) {

@@ -102,6 +102,7 @@ public final class Agents implements Supervisor {
                     HaAgent engine = build(machine, process);
                     engine.useSite(setup.siteOf(machine.member().value()));
                     agent.node(engine);
+                    var _ = engine.listen(agent.followers());
                     engine.start();
                     var _ = engine.ended().whenComplete((code, _) -> ended(machine, agent, code));
                 });

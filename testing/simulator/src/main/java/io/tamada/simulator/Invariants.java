@@ -6,6 +6,7 @@ import io.tamada.simulator.invariant.GuardIsLastResort;
 import io.tamada.simulator.invariant.GuardStandsDown;
 import io.tamada.simulator.invariant.Judgement;
 import io.tamada.simulator.invariant.LeaseHonoured;
+import io.tamada.simulator.invariant.LostRoleIsAnnounced;
 import io.tamada.simulator.invariant.NoConfirmedCommitLost;
 import io.tamada.simulator.invariant.NofailoverHonoured;
 import io.tamada.simulator.invariant.NothingDeletedWithoutReason;
@@ -35,6 +36,7 @@ public final class Invariants {
         List.<WorldObserver>of(
                         new OneWritablePrimary(judgement),
                         new LeaseHonoured(judgement),
+                        new LostRoleIsAnnounced(judgement),
                         new GuardStandsDown(judgement),
                         new GuardIsLastResort(judgement, faults::excuses),
                         new TimelineGrows(judgement),

@@ -130,6 +130,49 @@ class ManualPromotionTest {
         assertThat(s.recovers()).isTrue();
     }
 
+    /// The DCS is down, so nobody can pause. The operator stops the agents and promotes `a` again.
+    private static Scenario formerLeaderPromoted(String mode) {
+        Scenario s = cluster(Variant.PRODUCTION, mode, "a", "b");
+        s.happens(new Fault.SilentStore());
+        s.passTtls(2);
+        s.happens(new Fault.KillAgent("a"), new Fault.KillAgent("b"), new Fault.CrashPostgres("b"));
+        s.passTtls(1);
+        s.postgres("a").promoteByHand();
+        s.passTtls(1);
+        s.ends(new Fault.SilentStore());
+        s.passTtls(2);
+        assertThat(s.primary()).isEqualTo("a");
+        return s;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "on", "quorum"})
+    void theLastLeaderKeepsItsRoleAfterAPromotionDuringAnOutageOfTheDcs(String mode) {
+        Scenario s = formerLeaderPromoted(mode);
+        Branch own = s.data("a").branch();
+        s.startAgent("a");
+        s.passTtls(1);
+
+        assertThat(s.leaseHolder()).isEqualTo("a");
+        assertThat(s.decisions("a", Rule.FENCE_UNAUTHORIZED_PRIMARY)).isEmpty();
+        assertThat(s.recovers()).isTrue();
+        assertThat(s.data("b").branch()).isEqualTo(own);
+    }
+
+    @Test
+    void ifAnotherMemberLeadsFirstTheLastLeadersCommitsAreKept() {
+        Scenario s = formerLeaderPromoted("off");
+        Branch own = s.data("a").branch();
+        s.startAgent("b");
+        s.passTtls(2);
+        s.startAgent("a");
+        s.passTtls(2);
+
+        assertThat(s.primary()).isEqualTo("b");
+        assertThat(s.data("a").branch()).isEqualTo(own);
+        assertThat(s.alarm("a")).contains("commits that no other member has");
+    }
+
     @Test
     void aPromotionInAPauseIsAdopted() {
         Scenario s = cluster(Variant.PRODUCTION, "off", "a", "b");

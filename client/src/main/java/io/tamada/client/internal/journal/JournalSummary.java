@@ -58,6 +58,7 @@ public record JournalSummary(
         stepDown("PostgreSQL on %s was unresponsive", Rule.HUNG);
         stepDown("PostgreSQL on %s was down", Rule.RELEASE_CRASHED, Rule.RELEASE_DOWN_IN_PAUSE);
         stepDown("PostgreSQL on %s did not start", Rule.RELEASE_CANNOT_START, Rule.START_TOO_SLOW);
+        stepDown("the host of %s could not start PostgreSQL", Rule.RELEASE_HOST_FAULT);
         stepDown(
                 "the promotion of %s failed",
                 Rule.CANNOT_PROMOTE, Rule.PROMOTION_STALLED, Rule.PRE_PROMOTE_FAILED);

@@ -150,7 +150,11 @@ public final class Waits {
                             : seen.postgres() instanceof LocalPostgres.Stopping
                                     ? "the shutdown"
                                     : "recovery";
-            String otherwise = leads ? "" : ", or start over with: tamadactl reinit --force";
+            // A stall proves no damage, so only a copy, which has nothing to lose, may be given up.
+            boolean copies =
+                    seen.runs(PostgresTask.Clone.class)
+                            || seen.runs(PostgresTask.Reinitialize.class);
+            String otherwise = copies ? ", or start over with: tamadactl reinit --force" : "";
             return AlarmCode.NO_PROGRESS.problem(
                     work + " makes no progress",
                     "check the logs to see what %s is waiting for%s"

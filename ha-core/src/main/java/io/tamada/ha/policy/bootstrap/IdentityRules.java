@@ -3,6 +3,7 @@ package io.tamada.ha.policy.bootstrap;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.HostFault;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.policy.Decision;
@@ -10,6 +11,7 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.election.OutdatedDcs;
+import io.tamada.ha.policy.recovery.HostRules;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +34,13 @@ public record IdentityRules(DecisionContext d, ClusterView view) {
         return cluster.equals(local) ? null : foreign(local, cluster);
     }
 
-    /// The data cannot be started, so another member must become the leader.
+    /// Without a host fault the control file is damaged, so another member must become the leader.
     private Decision broken() {
+        HostFault fault = d.seen.hostFault();
+        if (fault != null) {
+            return HostRules.await(d, view, fault);
+        }
+
         return d.mayRelease(Rule.RELEASE_BROKEN_DATA)
                 ? d.release(Rule.RELEASE_BROKEN_DATA, null)
                 : d.hold(Rule.DATA_BROKEN);

@@ -5,6 +5,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.TimelineOrigin;
@@ -72,12 +73,32 @@ public final class Origins {
         if (isInUse(seen) || (view != null && isExpected(seen, view))) {
             return new TimelineOrigin(latest, true);
         }
+        if (view != null && continuesOwnTimeline(seen, view)) {
+            // It is adopted when it leads. If another member leads first, it is unauthorized.
+            return null;
+        }
         // Without an earlier record, another program or release may have held the lease.
         boolean proven =
                 view != null
                         && hasWritten(seen)
                         && (stored != null || leaderWroteElsewhere(view, mine));
         return proven ? new TimelineOrigin(latest, false) : null;
+    }
+
+    /// Whether the last leader was promoted again, as by an operator during an outage of the DCS.
+    /// Only that member has written the timeline that it left, and no election has been won since,
+    /// so nobody else can have acknowledged a commit.
+    private static boolean continuesOwnTimeline(Observation seen, ClusterView view) {
+        ClusterStatus last = view.status();
+        MemberName me = seen.me().name();
+        Lineage mine = seen.data().lineage();
+        return me.equals(last.author())
+                && (view.isLeaderless() || view.leader().isHeldBy(me))
+                && last.reservation() == null
+                && last.lineage().isKnown()
+                && view.timeline() <= last.lineage().timeline()
+                && mine.timeline() > last.lineage().timeline()
+                && !leaderWroteElsewhere(view, mine);
     }
 
     /// Such data has the leader's WAL and stored origin, but still its own control file.

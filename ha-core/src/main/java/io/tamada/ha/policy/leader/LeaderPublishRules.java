@@ -48,7 +48,9 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         ClusterStatus status =
                 own == null
                         ? null
-                        : Sites.withCurrent(own, d.seen.site()).withAcknowledged(acknowledged);
+                        : Sites.withCurrent(own, d.seen.site())
+                                .withAcknowledged(acknowledged)
+                                .withAuthor(d.standbyCluster() ? null : d.me());
         if (status != null && !status.equals(view.status()) && d.notYet(Rule.PUBLISH_STATUS)) {
             return d.overwrite(Rule.PUBLISH_STATUS, new DcsEntry.Status(status));
         }

@@ -57,7 +57,8 @@ public record SteppingDown(
     }
 
     /// Releases the lease.
-    public static Decision release(DecisionContext d, Rule rule, @Nullable Lsn position) {
+    public static Decision release(
+            DecisionContext d, Rule rule, @Nullable Lsn position, Object... details) {
         Decision note = FailsafeListRules.noteStop(d);
         if (note != null) {
             return note;
@@ -66,7 +67,7 @@ public record SteppingDown(
         d.memory.steppingDown =
                 new SteppingDown(
                         s.why, s.candidate, s.sinceNanos, d.seen.now(), s.maxGap, s.stoppedAtNanos);
-        return d.release(rule, position);
+        return d.release(rule, position, details);
     }
 
     /// Notes that the server has stopped.

@@ -35,7 +35,7 @@ public final class Problems {
     public static Problem ofFailedCopy(Observation seen, String problem) {
         return AlarmCode.REINIT_FAILED.problem(
                 MemberStatus.NOT_COPIED + " (" + problem + ")",
-                "fix the cause, then run: " + reinit(seen));
+                "fix the cause, then run: " + Replacement.command(seen));
     }
 
     /// Returns the problem of a failed copy into an empty data directory.
@@ -70,20 +70,43 @@ public final class Problems {
                 "pg_rewind was interrupted and left the data inconsistent",
                 mayCloneAfterFailure(seen)
                         ? "make sure that a leader is running, and the agent will replace the data automatically"
-                        : "replace it with: " + reinit(seen));
+                        : Replacement.ofDamaged(seen));
     }
 
     /// Returns why PostgreSQL cannot run; null if it is running or no start has failed.
     private static @Nullable Problem ofServer(Observation seen) {
         if (seen.postgres() instanceof LocalPostgres.NoData(String problem) && problem != null) {
             return AlarmCode.DATA_DIRECTORY_UNUSABLE.problem(
-                    problem, "check postgresql.data_dir and its volume");
+                    problem,
+                    "check postgresql.data_dir and its volume; if they are right, "
+                            + Replacement.ofDamaged(seen));
         }
+        Problem host = HostRules.problem(seen);
+        if (host != null) {
+            return host;
+        }
+
         return seen.postgres() instanceof LocalPostgres.Stopped stopped
                         && stopped.lastFailure() != null
                 ? AlarmCode.START_FAILED.problem(
                         "PostgreSQL does not start: " + stopped.lastFailure(),
                         "check the PostgreSQL log and fix the cause, and the agent will retry automatically")
+                : ofControlFile(seen);
+    }
+
+    /// A task or an upgrade may be replacing the file.
+    private static @Nullable Problem ofControlFile(Observation seen) {
+        boolean damaged =
+                seen.postgres() instanceof LocalPostgres.Stopped stopped
+                        && stopped.control() == null
+                        && seen.hostFault() == null
+                        && !(seen.task() instanceof TaskView.Running)
+                        && !seen.upgrade().suspendsFailover()
+                        && seen.upgrade().step() == null;
+        return damaged
+                ? AlarmCode.DATA_DIRECTORY_UNUSABLE.problem(
+                        "the control file is damaged",
+                        "check the storage; " + Replacement.ofDamaged(seen))
                 : null;
     }
 
@@ -100,8 +123,8 @@ public final class Problems {
                         ? "reinitialize another member of this standby cluster and switch over to it"
                         : MissingWalRules.mayClone(seen, clonedNanos)
                                 ? "wait for the agent to reinitialize this member automatically, or run: "
-                                        + reinit(seen)
-                                : "reinitialize this member with: " + reinit(seen);
+                                        + Replacement.command(seen)
+                                : "reinitialize this member with: " + Replacement.command(seen);
         // Another restore of the same backup would lack the same WAL.
         String archive =
                 missing.archive()
@@ -165,8 +188,8 @@ public final class Problems {
             case RewindState.Needed _ when isOnLaterTimeline(seen) ->
                     AlarmCode.DATA_ON_LATER_TIMELINE.problem(
                             "the data is on a later timeline than the leader and was kept",
-                            "if the DCS was restored from a backup, this member has the latest commits; otherwise replace it with: "
-                                    + reinit(seen));
+                            "if the DCS was restored from a backup, this member has the latest commits; in any case "
+                                    + Replacement.ofDiverged(seen));
             case RewindState.Needed(String reason, boolean rewindable)
                     when !rewindable && !mayCloneUnrewindable(seen) ->
                     diverged(seen, " (" + reason + "), and pg_rewind cannot detect the divergence");
@@ -194,7 +217,7 @@ public final class Problems {
     private static Problem diverged(Observation seen, String detail) {
         return AlarmCode.DATA_DIVERGED.problem(
                 MemberStatus.DIVERGED + " from the leader's" + detail,
-                "save any data you need, then reinitialize this member with: " + reinit(seen));
+                Replacement.ofDiverged(seen));
     }
 
     /// A failover never returns to an earlier timeline, so the leader may be the member that is
@@ -210,10 +233,6 @@ public final class Problems {
         return me.useRewind()
                 ? "neither wal_log_hints nor data checksums are enabled"
                 : "postgresql.use_pg_rewind is off";
-    }
-
-    private static String reinit(Observation seen) {
-        return "tamadactl reinit CLUSTER " + seen.me().name();
     }
 
     static boolean canRewind(Observation seen) {

@@ -2,6 +2,7 @@ package io.tamada.ha.policy.recovery;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.HostFault;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Upstream;
@@ -37,9 +38,11 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             return paused();
         }
         SteppingDown down = d.memory.steppingDown;
+        HostFault fault = stopped.lastFailure() == null ? null : d.seen.hostFault();
         return d.first(
                 () -> down == null ? null : steppingDown(down),
                 () -> StorageRules.down(d),
+                () -> fault == null ? null : HostRules.handOver(d, view, fault),
                 this::afterFailedStart,
                 d.seen.lease() != null ? this::leading : this::following);
     }
@@ -109,7 +112,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         if (!justFailed && !(d.memory.start.recovering() && stopped.lastFailure() != null)) {
             return again();
         }
-        boolean releases = d.mayRelease(Rule.RELEASE_CANNOT_START);
+        boolean releases = d.seen.hostFault() == null && d.mayRelease(Rule.RELEASE_CANNOT_START);
         StartState.failureHandled(d, !releases);
         if (releases) {
             RewindState.suspect(d);

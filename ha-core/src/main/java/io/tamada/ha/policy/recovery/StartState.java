@@ -51,7 +51,12 @@ public record StartState(
         }
         if (task instanceof PostgresTask.StartPrimary
                 || task instanceof PostgresTask.StartStandby) {
-            count(d, StartAttempts.oneMore(d.seen, s.attempts));
+            // A server that the host did not let start has not failed to stay up.
+            count(
+                    d,
+                    !ok && d.seen.hostFault() != null
+                            ? s.attempts
+                            : StartAttempts.oneMore(d.seen, s.attempts));
         } else if (ok
                 && !(task instanceof PostgresTask.CrashRecovery
                         || task instanceof PostgresTask.Promote)) {

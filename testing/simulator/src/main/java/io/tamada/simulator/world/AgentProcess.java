@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class AgentProcess {
 
     private final SimProcess process;
+    private final RoleFollowers followers = new RoleFollowers();
     private @Nullable HaNode node;
 
     public AgentProcess(SimProcess process) {
@@ -24,5 +25,9 @@ public final class AgentProcess {
 
     public void node(HaNode built) {
         node = built;
+    }
+
+    public RoleFollowers followers() {
+        return followers;
     }
 }

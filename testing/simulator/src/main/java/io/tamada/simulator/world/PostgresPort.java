@@ -313,6 +313,14 @@ public final class PostgresPort implements PostgresControl {
     }
 
     @Override
+    public void announceRole(boolean leads) {
+        AgentProcess agent = machine.agent();
+        if (agent != null) {
+            agent.followers().told("the callbacks", leads);
+        }
+    }
+
+    @Override
     public void close() {}
 
     @Override

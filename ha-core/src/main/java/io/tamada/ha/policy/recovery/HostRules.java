@@ -1,0 +1,78 @@
+package io.tamada.ha.policy.recovery;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.HostFault;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.leader.SteppingDown;
+import io.tamada.ha.policy.leader.SuccessionRules;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for a stopped server that the agent cannot examine or start because of a [HostFault].
+/// Nothing is known to be wrong with the data, so a leader has as long as for any slow start.
+public final class HostRules {
+    private static final AlarmCode HOST_FAULT = AlarmCode.critical("host_fault");
+    private static final Duration SOON = Duration.ofMillis(500);
+
+    /// A program is often slow for a moment, as after a crash.
+    private static final Duration LASTING = Duration.ofSeconds(10);
+
+    private HostRules() {}
+
+    /// Waits until the control file can be read.
+    public static Decision await(DecisionContext d, ClusterView view, HostFault fault) {
+        return d.first(
+                () -> handOver(d, view, fault),
+                () -> d.holdFor(SOON, Rule.WAIT_FOR_HOST, fault.problem()));
+    }
+
+    /// @return null while this member may still serve in time, or no other can take over
+    static @Nullable Decision handOver(DecisionContext d, ClusterView view, HostFault fault) {
+        if (!d.mayRelease(Rule.RELEASE_HOST_FAULT)) {
+            return null;
+        }
+        SteppingDown down = d.memory.steppingDown;
+        if (down != null && !needsControlFile(down.why())) {
+            return SteppingDown.release(d, Rule.RELEASE_HOST_FAULT, null, fault.problem());
+        }
+        Duration limit = down != null ? d.startTimeout() : d.seen.settings().primaryStartTimeout();
+        if (d.paused() || fault.elapsed().compareTo(limit) < 0) {
+            return null;
+        }
+        return switch (SuccessionRules.anyNear(d, view)) {
+            case SuccessionRules.Answer.Ask(Decision question) -> question;
+            case SuccessionRules.Answer.Yes _ -> {
+                SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);
+                yield SteppingDown.release(d, Rule.RELEASE_HOST_FAULT, null, fault.problem());
+            }
+            case SuccessionRules.Answer.No(String reason) ->
+                    d.pass("no member can take over: " + reason);
+        };
+    }
+
+    /// Whether it depends on the end of the WAL who may lead next.
+    private static boolean needsControlFile(SteppingDown.Why why) {
+        return why == SteppingDown.Why.SWITCHOVER
+                || why == SteppingDown.Why.STALLED_PROMOTION
+                || why == SteppingDown.Why.DEMOTE_CLUSTER;
+    }
+
+    /// Returns the alarm; null unless the fault lasts or has made a start fail.
+    static @Nullable Problem problem(Observation seen) {
+        HostFault fault = seen.hostFault();
+        boolean startFailed =
+                seen.postgres() instanceof LocalPostgres.Stopped stopped
+                        && stopped.lastFailure() != null;
+        return fault != null && (startFailed || fault.elapsed().compareTo(LASTING) >= 0)
+                ? HOST_FAULT.problem(
+                        fault.problem(),
+                        "check the host's load, free space and limits, and restart the agent if Java was updated; the data is not known to be damaged")
+                : null;
+    }
+}

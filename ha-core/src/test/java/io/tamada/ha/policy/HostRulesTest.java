@@ -1,0 +1,117 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.Given.given;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.policy.leader.SteppingDown;
+import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The agent cannot read the control file or start the server, which says nothing about the data.
+class HostRulesTest {
+    private static final Duration BRIEFLY = Duration.ofSeconds(2);
+    private static final Duration TOO_LONG = Duration.ofSeconds(300);
+
+    private static Given unreadLeader() {
+        return given().iLead().peer("b", standbyAt(1000)).down((ControlData) null);
+    }
+
+    private static List<Problem> problems(Given member) {
+        return Problems.of(member.observation(), Memory.EMPTY);
+    }
+
+    @Test
+    void a_leader_keeps_its_lease_while_it_can_still_start_in_time() {
+        Given leader = unreadLeader().hostFault(BRIEFLY);
+
+        leader.turn().holds(Rule.WAIT_FOR_HOST).never(Rule.RELEASE_HOST_FAULT);
+        assertThat(problems(leader)).isEmpty();
+    }
+
+    @Test
+    void after_primary_start_timeout_it_hands_over() {
+        unreadLeader().hostFault(TOO_LONG).turn().passes(Rule.RELEASE_HOST_FAULT);
+    }
+
+    @Test
+    void without_a_successor_it_keeps_trying() {
+        given().iLead()
+                .down((ControlData) null)
+                .hostFault(TOO_LONG)
+                .turn()
+                .never(Rule.RELEASE_HOST_FAULT)
+                .holds(Rule.WAIT_FOR_HOST);
+    }
+
+    @Test
+    void a_switchover_waits_for_the_end_of_the_wal_even_if_crashes_fail_over_at_once() {
+        unreadLeader()
+                .config("primary_start_timeout", 0)
+                .steppingDown(SteppingDown.Why.SWITCHOVER, "b", BRIEFLY, false)
+                .hostFault(BRIEFLY)
+                .turn()
+                .never(Rule.RELEASE_HOST_FAULT)
+                .holds(Rule.WAIT_FOR_HOST);
+    }
+
+    @Test
+    void a_failover_that_was_decided_does_not_wait() {
+        unreadLeader()
+                .steppingDown(SteppingDown.Why.FAILED_POSTGRES, null, BRIEFLY, false)
+                .hostFault(BRIEFLY)
+                .turn()
+                .passes(Rule.RELEASE_HOST_FAULT);
+    }
+
+    @Test
+    void a_start_that_the_host_prevented_is_repeated_under_the_lease() {
+        Given leader =
+                given().iLead().peer("b", standbyAt(1000)).down(ControlData.State.IN_PRODUCTION);
+        ControlData control = leader.observation().postgres().control();
+        leader.postgres(new LocalPostgres.Stopped(control, false, false, false, "no space"))
+                .ended(
+                        new PostgresTask.StartPrimary(TOO_LONG),
+                        new TaskResult.Failed("no space", true))
+                .hostFault(BRIEFLY);
+
+        leader.turn().never(Rule.RELEASE_CANNOT_START).holds(Rule.START_FAILED);
+        assertThat(problems(leader))
+                .extracting(problem -> problem.code().id())
+                .containsExactly("host_fault");
+
+        leader.idle().hostFault(TOO_LONG).turn().passes(Rule.RELEASE_HOST_FAULT);
+    }
+
+    @Test
+    void a_fault_that_lasts_raises_one_alarm_that_does_not_blame_the_data() {
+        assertThat(problems(unreadLeader().hostFault(TOO_LONG)))
+                .singleElement()
+                .extracting(Problem::text)
+                .asString()
+                .contains("pg_controldata timed out")
+                .doesNotContain("reinit");
+    }
+
+    @Test
+    void damaged_data_is_to_be_replaced_only_if_another_member_leads() {
+        assertThat(problems(given().down((ControlData) null)))
+                .singleElement()
+                .extracting(Problem::text)
+                .asString()
+                .contains("damaged", "tamadactl reinit");
+        assertThat(problems(given().leader(null).down((ControlData) null)))
+                .singleElement()
+                .extracting(Problem::text)
+                .asString()
+                .contains("only copy")
+                .doesNotContain("reinit");
+    }
+}

@@ -1,0 +1,84 @@
+package io.tamada.pg.server;
+
+import io.tamada.ha.model.HostFault;
+import io.tamada.pg.process.Command;
+import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.process.CommandRunner;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Collects what the host has kept the agent from doing, until that has worked again.
+public final class HostFaults {
+    /// Java starts programs through this one, unless it is told to fork. An update of Java replaces
+    /// it with one that rejects the running JVM.
+    private static final Path SPAWN_HELPER =
+            Path.of(System.getProperty("java.home"), "lib", "jspawnhelper");
+
+    /// What has failed, causes before their consequences.
+    public enum Subject {
+        ANY_PROGRAM,
+        CONTROL_FILE,
+        START
+    }
+
+    private final Map<Subject, String> problems = new EnumMap<>(Subject.class);
+    private @Nullable Long sinceNanos;
+
+    /// The helper that has worked last.
+    private volatile long helperTime = SPAWN_HELPER.toFile().lastModified();
+
+    /// Whether an error may pass without a change of the configuration or the permissions.
+    static boolean mayPass(IOException e) {
+        return !(e instanceof AccessDeniedException
+                || e instanceof NoSuchFileException
+                || e instanceof NotDirectoryException
+                || e instanceof FileAlreadyExistsException);
+    }
+
+    /// @param problem null if it has worked
+    public synchronized void record(Subject subject, @Nullable String problem) {
+        problems.compute(subject, (_, _) -> problem);
+        if (problems.isEmpty()) {
+            sinceNanos = null;
+        }
+    }
+
+    /// Returns the fault; null if there is none. Its time is measured from the first call that
+    /// returns it.
+    public synchronized @Nullable HostFault current(long nowNanos) {
+        if (problems.isEmpty()) {
+            return null;
+        }
+        long since = Objects.requireNonNullElse(sinceNanos, nowNanos);
+        sinceNanos = since;
+        return new HostFault(
+                problems.values().iterator().next(), Duration.ofNanos(nowNanos - since));
+    }
+
+    /// Finds an update of Java before a program is needed. Called periodically.
+    public void checkPrograms(CommandRunner runner) throws InterruptedException {
+        long time = SPAWN_HELPER.toFile().lastModified();
+        String problem = null;
+        if (time != helperTime) {
+            CommandResult result = runner.run(Command.of("/bin/sh", "-c", ":"), Binaries.QUICK);
+            if (result.succeeded()) {
+                helperTime = time;
+            } else {
+                problem =
+                        "Java was updated, and this process cannot start programs any more ("
+                                + result.problem("sh")
+                                + ")";
+            }
+        }
+        record(Subject.ANY_PROGRAM, problem);
+    }
+}

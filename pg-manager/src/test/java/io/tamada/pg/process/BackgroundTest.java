@@ -1,0 +1,97 @@
+package io.tamada.pg.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.testkit.ManualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class BackgroundTest {
+    private final ManualTime time = new ManualTime();
+    private final Background background = new Background(time);
+    private final Job job = background.job("check");
+    private final AtomicInteger runs = new AtomicInteger();
+
+    private void awaitIdle() throws InterruptedException {
+        assertThat(job.awaitIdle(Deadline.after(new SystemTime(), Duration.ofMinutes(1)))).isTrue();
+    }
+
+    private void poll(Duration interval, boolean fails) throws InterruptedException {
+        job.poll(
+                interval,
+                () -> {
+                    runs.incrementAndGet();
+                    if (fails) {
+                        throw new IllegalStateException("a defect");
+                    }
+                });
+        awaitIdle();
+    }
+
+    @Test
+    void workRunsOnlyWhenItIsDue() throws InterruptedException {
+        poll(Duration.ofSeconds(30), false);
+        poll(Duration.ofSeconds(30), false);
+        assertThat(runs).hasValue(1);
+
+        time.advance(Duration.ofSeconds(30));
+        poll(Duration.ofSeconds(30), false);
+        assertThat(runs).hasValue(2);
+    }
+
+    @Test
+    void aCheckThatKeepsFailingBacksOffAndRaisesAnAlarmUntilItSucceeds()
+            throws InterruptedException {
+        for (int second = 0; second < 6; second++) {
+            poll(Duration.ZERO, true);
+            time.advance(Duration.ofSeconds(1));
+        }
+        assertThat(runs).hasValue(3);
+        assertThat(background.problems())
+                .singleElement()
+                .satisfies(problem -> {
+                    assertThat(problem.code().id()).isEqualTo("check_failed");
+                    assertThat(problem.message()).contains("check", "a defect");
+                });
+
+        time.advance(Duration.ofSeconds(1));
+        poll(Duration.ZERO, false);
+        assertThat(background.problems()).isEmpty();
+    }
+
+    @Test
+    void aLoopSurvivesAnUncheckedException() throws InterruptedException {
+        job.repeat(() -> {
+            if (runs.incrementAndGet() == 1) {
+                throw new IllegalStateException("a defect");
+            }
+            return runs.get() < 3 ? Duration.ZERO : null;
+        });
+        awaitIdle();
+        assertThat(runs).hasValue(3);
+    }
+
+    @Test
+    void onlyTheNewestRequestFollowsTheRunInProgress() throws InterruptedException {
+        List<String> done = new CopyOnWriteArrayList<>();
+        CountDownLatch begun = new CountDownLatch(1);
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        job.request(() -> {
+            begun.countDown();
+            mayEnd.await();
+            done.add("first");
+        });
+        begun.await();
+        job.request(() -> done.add("second"));
+        job.request(() -> done.add("third"));
+        mayEnd.countDown();
+        awaitIdle();
+        assertThat(done).containsExactly("first", "third");
+    }
+}
