@@ -3,17 +3,22 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Caller;
 import io.tamada.dcs.raft.wire.Messages;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the Raft leader and sends requests to it.
@@ -21,16 +26,28 @@ import org.jspecify.annotations.Nullable;
 /// A request that certainly was not processed is retried until the deadline, on the reported leader
 /// or the next node. A request that may have been processed is retried only if a duplicate is
 /// harmless.
+///
+/// While the leader is unreachable from here, a node that does reach it forwards the requests. It
+/// sends them to no other node than its leader, so there is at most one hop.
 final class GroupClient implements RaftRequestSender {
 
+    private static final AlarmCode NO_MAJORITY = AlarmCode.critical("dcs_no_majority");
     private static final int PAUSE_MILLIS = 25;
+
+    /// A shorter timeout shows that the caller was in a hurry, not that the link is down.
+    private static final int CONCLUSIVE_MILLIS = 1_000;
 
     private final Caller caller;
     private final List<Address> nodes;
     private final @Nullable Address self;
     private final @Nullable RaftRequestHandler handler;
     private final long attemptMillis;
-    private volatile @Nullable Address hint;
+    private final Reachability links;
+
+    /// The repeatable requests that await a response, with their targets.
+    private final Map<CompletableFuture<Attempt>, Address> repeatable = new ConcurrentHashMap<>();
+
+    private volatile @Nullable Route hint;
     private final AtomicInteger turn = new AtomicInteger();
 
     /// @param nodes the nodes to try while no leader is known
@@ -47,11 +64,23 @@ final class GroupClient implements RaftRequestSender {
         this.self = self;
         this.handler = handler;
         this.attemptMillis = attempt.toMillis();
+        this.links = new Reachability(caller, (int) attemptMillis);
     }
 
     private final AtomicReference<@Nullable Address> lastLeader = new AtomicReference<>();
 
     private record Attempt(@Nullable Reply reply, boolean sent, String problem) {}
+
+    /// Where to send a request: to the leader, or to a node that forwards it there.
+    private record Route(Address to, Address leader) {
+        Route(Address leader) {
+            this(leader, leader);
+        }
+
+        boolean isDirect() {
+            return to.equals(leader);
+        }
+    }
 
     @Override
     public Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
@@ -61,24 +90,25 @@ final class GroupClient implements RaftRequestSender {
             throw new InterruptedException();
         }
         while (!by.hasPassed() && !caller.isClosed()) {
-            Address to = next();
+            Route route = next();
+            Address to = route.to();
             int millis = millis(ask, by);
             Attempt attempt =
                     to.equals(self) && handler != null
                             ? new Attempt(handler.answer(ask, millis), true, "")
-                            : remote(to, ask, millis);
+                            : remote(route, ask, millis);
             switch (attempt.reply) {
                 case null -> {
+                    forget(to);
                     if (attempt.sent && !ask.repeatable()) {
                         return new Reply.Failed(attempt.problem);
                     }
                     problem = attempt.problem;
-                    forget(to);
                 }
-                case Reply.NotLeader(Address leader) -> {
+                case Reply.NotLeader redirect -> {
                     problem = "no Raft leader is known at " + to;
-                    hint = leader;
-                    if (leader != null && !leader.equals(to)) {
+                    hint = routeAfter(route, redirect);
+                    if (hint != null) {
                         continue;
                     }
                 }
@@ -94,7 +124,7 @@ final class GroupClient implements RaftRequestSender {
                         Reply.Joined _,
                         Reply.Members _,
                         Reply.Census _ -> {
-                    hint = to;
+                    hint = route;
                     return attempt.reply;
                 }
             }
@@ -103,14 +133,57 @@ final class GroupClient implements RaftRequestSender {
         return new Reply.Failed("DCS unreachable: " + problem);
     }
 
+    /// Returns null if another node must be tried.
+    private @Nullable Route routeAfter(Route tried, Reply.NotLeader redirect) {
+        Address leader = redirect.leader();
+        if (leader == null || leader.equals(tried.to()) || !tried.isDirect()) {
+            return null;
+        }
+        if (!links.isUnreachable(leader)) {
+            return new Route(leader);
+        }
+        if (redirect.forwards()) {
+            return new Route(tried.to(), leader);
+        }
+        // A node of an earlier release only redirects.
+        return tried.to().equals(self) ? null : new Route(leader);
+    }
+
+    /// Passes the request of another node on to the leader, once.
+    Reply forward(Address leader, RaftRequest ask, int millis) throws InterruptedException {
+        Attempt attempt = remote(new Route(leader), ask, millis);
+        if (attempt.reply != null) {
+            return attempt.reply;
+        }
+        return attempt.sent ? new Reply.Failed(attempt.problem) : new Reply.NotLeader(null);
+    }
+
     @Override
     public @Nullable String denial() {
         return caller.wrongPassword();
     }
 
+    @Override
+    public @Nullable Problem outage() {
+        List<Address> lost = nodes.stream().filter(links::isUnreachable).toList();
+        int responding = nodes.size() - lost.size();
+        if (responding == 0 || responding > nodes.size() / 2) {
+            return null;
+        }
+        return NO_MAJORITY.problem(
+                "the embedded DCS has no majority: %d of its %d voters do not respond (%s)"
+                        .formatted(
+                                lost.size(),
+                                nodes.size(),
+                                lost.stream()
+                                        .map(Address::toString)
+                                        .collect(Collectors.joining(", "))),
+                "start their agents or repair the network; if those hosts are lost for good, recreate the DCS as docs/disaster-recovery.md describes");
+    }
+
     /// Sends a request to one node, without retries.
     @Nullable Reply askOne(Address node, RaftRequest ask, int millis) throws InterruptedException {
-        return remote(node, ask, millis).reply;
+        return remote(new Route(node), ask, millis).reply;
     }
 
     private int millis(RaftRequest ask, Deadline by) {
@@ -118,43 +191,78 @@ final class GroupClient implements RaftRequestSender {
         return (int) Math.max(1, Math.min(by.remaining().toMillis(), attemptMillis + wait));
     }
 
-    private Address next() {
+    private Route next() {
         Address local = handler == null ? null : handler.leader();
-        Address known = local == null ? hint : local;
-        return known == null
-                ? nodes.get(Math.floorMod(turn.getAndIncrement(), nodes.size()))
-                : known;
+        if (local != null && !links.isUnreachable(local)) {
+            return new Route(local);
+        }
+
+        Route known = hint;
+        if (known != null) {
+            return known.isDirect() || links.isUnreachable(known.leader())
+                    ? known
+                    : new Route(known.leader());
+        }
+
+        List<Address> others =
+                nodes.stream()
+                        .filter(node -> !node.equals(self) && !links.isUnreachable(node))
+                        .toList();
+        if (others.isEmpty() && local != null) {
+            return new Route(local);
+        }
+        List<Address> choice = others.isEmpty() ? nodes : others;
+        return new Route(choice.get(Math.floorMod(turn.getAndIncrement(), choice.size())));
     }
 
     private void forget(Address who) {
-        if (who.equals(hint)) {
+        Route known = hint;
+        if (known != null && known.to().equals(who)) {
             hint = null;
         }
     }
 
-    /// Disconnects from the previous leader, so that requests to it fail now instead of timing out.
-    /// Other nodes only redirect, so their connections are kept.
+    /// Ends the requests that wait for the previous leader, so that they need not time out. One
+    /// that cannot be repeated may still succeed, so it waits until there is another leader.
     void leaderChanged() {
         Address leader = handler == null ? null : handler.leader();
-        if (leader == null) {
+        Address before = leader == null ? lastLeader.get() : lastLeader.getAndSet(leader);
+        if (leader != null) {
+            links.record(leader, true);
+        }
+        if (before == null || before.equals(leader) || before.equals(self)) {
             return;
         }
-        Address before = lastLeader.getAndSet(leader);
-        if (before != null && !before.equals(leader)) {
+
+        if (leader != null) {
             caller.disconnect(before);
+            return;
         }
+        links.record(before, false);
+        forget(before);
+        repeatable.forEach((waiting, to) -> {
+            if (to.equals(before)) {
+                waiting.complete(new Attempt(null, true, "no heartbeat from " + to));
+            }
+        });
     }
 
-    private Attempt remote(Address to, RaftRequest ask, int millis) throws InterruptedException {
+    private Attempt remote(Route route, RaftRequest ask, int millis) throws InterruptedException {
+        Address to = route.to();
         CompletableFuture<Attempt> done = new CompletableFuture<>();
+        if (ask.repeatable()) {
+            repeatable.put(done, to);
+        }
+
         caller.call(
                 to,
                 Messages.ASK,
-                RaftRequest.bytes(ask, millis),
+                RaftRequest.bytes(ask, millis, !route.isDirect()),
                 millis,
                 new Caller.Answer() {
                     @Override
                     public void answered(int type, byte[] body) {
+                        links.record(to, true);
                         try {
                             done.complete(new Attempt(Reply.read(body), true, ""));
                         } catch (IOException e) {
@@ -168,6 +276,12 @@ final class GroupClient implements RaftRequestSender {
 
                     @Override
                     public void failed(boolean sent, boolean timedOut, String problem) {
+                        // A connection that was lost may be replaced at once.
+                        if (timedOut ? millis >= CONCLUSIVE_MILLIS : !sent) {
+                            links.record(to, false);
+                        } else {
+                            links.probe(to);
+                        }
                         done.complete(new Attempt(null, sent, problem));
                     }
                 });
@@ -175,6 +289,8 @@ final class GroupClient implements RaftRequestSender {
             return done.get(millis + 250L, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             return new Attempt(null, true, "no response from " + to);
+        } finally {
+            repeatable.remove(done);
         }
     }
 }

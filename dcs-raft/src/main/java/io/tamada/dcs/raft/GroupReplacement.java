@@ -137,7 +137,7 @@ final class GroupReplacement {
 
     /// Only a leader that a majority has confirmed answers with the members.
     private boolean leaderListsThisNode(Set<Address> nodes) throws InterruptedException {
-        String self = node.self().host() + ":" + node.self().port();
+        String self = node.self().toString();
         try (Caller caller =
                 new Caller(network.asClient(), timer, TIMEOUT_MILLIS, TIMEOUT_MILLIS)) {
             GroupClient client =

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import io.tamada.dcs.raft.log.SegmentLog;
@@ -42,7 +43,7 @@ final class NodeOptionsFactory {
         options.setLogUri(directory.log().toString());
         options.setRaftMetaUri(directory.meta().toString());
         options.setSnapshotUri(directory.snapshot().toString());
-        options.setServiceFactory(new Factory(log));
+        options.setServiceFactory(new Factory(log, directory.promises()));
         options.setElectionTimeoutMs((int) timing.election().toMillis());
         options.setRpcConnectTimeoutMs((int) Math.max(50, timing.heartbeat().toMillis()));
         options.setRpcDefaultTimeout((int) timing.connection().toMillis());
@@ -77,14 +78,22 @@ final class NodeOptionsFactory {
     }
 
     static LogStorage log(RaftDirectory directory, SegmentLog.Appending appending) {
-        return new SegmentLog(directory.log(), SEGMENT_BYTES, appending);
+        return new SegmentLog(directory.log(), SEGMENT_BYTES, appending, directory.promises());
     }
 
     private static final class Factory extends DefaultJRaftServiceFactory {
         private final LogStorage log;
 
-        Factory(LogStorage log) {
+        private final Promises promises;
+
+        Factory(LogStorage log, Promises promises) {
             this.log = log;
+            this.promises = promises;
+        }
+
+        @Override
+        public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions raftOptions) {
+            return new RecordedVotes(uri, raftOptions, promises);
         }
 
         @Override

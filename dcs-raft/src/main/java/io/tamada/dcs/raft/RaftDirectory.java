@@ -1,6 +1,5 @@
 package io.tamada.dcs.raft;
 
-import io.tamada.dcs.raft.log.SegmentLog;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupId;
 import io.tamada.ha.model.Errors;
@@ -19,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +26,20 @@ import org.jspecify.annotations.Nullable;
 final class RaftDirectory implements AutoCloseable {
 
     private static final String FORMAT = "tamada raft node, format 1\n";
+    private static final Pattern ANY_FORMAT = Pattern.compile("tamada raft node, format [0-9]+\n");
+    private static final Pattern OWN_FILE =
+            Pattern.compile(
+                    "lock|format|log|meta|snapshot|promised|joining|given-up|superseded|damaged|trial|group-.*|\\..*");
     private static final int GROUP_ID_BYTES_MAX = 64;
 
     private final Path directory;
     private final FileChannel lockChannel;
+    private final Promises promises;
 
     private RaftDirectory(Path directory, FileChannel lockChannel) {
         this.directory = directory;
         this.lockChannel = lockChannel;
+        this.promises = new Promises(directory.resolve("promised"));
     }
 
     /// Creates the directory if necessary, and locks it.
@@ -51,6 +57,7 @@ final class RaftDirectory implements AutoCloseable {
                     // The ID belongs to the data, which has been removed.
                     Files.deleteIfExists(opened.groupIdFile());
                     Files.deleteIfExists(opened.superseded());
+                    opened.promises.reset(false);
                 }
                 return opened;
             } catch (IOException | RuntimeException e) {
@@ -94,25 +101,24 @@ final class RaftDirectory implements AutoCloseable {
 
     private void checkFormat() throws IOException {
         Path file = directory.resolve("format");
-        // Releases up to 0.2.0 could leave it empty after a power loss.
-        if (Files.exists(file) && Files.size(file) > 0) {
-            String found = Files.readString(file);
-            if (!found.equals(FORMAT)) {
-                throw new IllegalArgumentException(
-                        "raft: "
-                                + directory
-                                + " was written by another version ("
-                                + found.strip()
-                                + "); run that version or set raft.data_dir to another directory");
-            }
+        String found =
+                Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+        if (found.equals(FORMAT)) {
             return;
         }
+        if (ANY_FORMAT.matcher(found).matches()) {
+            throw new IllegalArgumentException(
+                    "raft: "
+                            + directory
+                            + " was written by another version ("
+                            + found.strip()
+                            + "); run that version or set raft.data_dir to another directory");
+        }
+
+        // The directory is new, or has lost this file.
         try (Stream<Path> files = Files.list(directory)) {
             Path foreign =
-                    files.filter(path ->
-                                    !path.getFileName()
-                                            .toString()
-                                            .matches("lock|format|\\.format\\..*"))
+                    files.filter(path -> !OWN_FILE.matcher(path.getFileName().toString()).matches())
                             .findFirst()
                             .orElse(null);
             if (foreign != null) {
@@ -125,6 +131,22 @@ final class RaftDirectory implements AutoCloseable {
             }
         }
         write(file, FORMAT);
+    }
+
+    Promises promises() {
+        return promises;
+    }
+
+    /// Records the newest snapshot, after one was taken or loaded.
+    void snapshotStored() {
+        try {
+            Path newest = SnapshotFile.newest(snapshot());
+            if (newest != null) {
+                promises.stored(DataCheck.identify(newest));
+            }
+        } catch (IOException _) {
+            // A newer snapshot is replacing it.
+        }
     }
 
     Path log() {
@@ -148,7 +170,7 @@ final class RaftDirectory implements AutoCloseable {
         return Stream.of(meta(), log(), snapshot());
     }
 
-    /// Describes the damage in the existing data. Returns null if all of it is readable.
+    /// Describes the damage in the existing data. Returns null if all of it is there.
     @Nullable String damage() {
         if (Files.exists(givenUp())) {
             return "an earlier attempt to move it aside was interrupted";
@@ -157,8 +179,7 @@ final class RaftDirectory implements AutoCloseable {
             return "its Raft group was replaced by another group";
         }
         try {
-            SegmentLog.check(log());
-            SnapshotFile.check(snapshot());
+            DataCheck.verify(this);
             return null;
         } catch (FileSystemException | FileNotFoundException _) {
             // Failure to open a file means wrong permissions or too many open files, not damage.
@@ -177,8 +198,8 @@ final class RaftDirectory implements AutoCloseable {
     ///
     /// @return the directory with the moved data
     Path setAside() throws IOException {
-        beginJoining();
         write(givenUp(), "this node's data was damaged and is being set aside\n");
+        beginJoining();
         Path aside = directory.resolve(isSuperseded() ? "group-" + idIn(superseded()) : "damaged");
         DurableFiles.createDirectories(aside);
         for (Path from : data().filter(Files::exists).toList()) {
@@ -229,14 +250,16 @@ final class RaftDirectory implements AutoCloseable {
     /// True from [#beginJoining] to [#joined]: the node may have lost votes and entries that it
     /// acknowledged.
     boolean isJoining() {
-        return Files.exists(joining());
+        return Files.exists(joining()) || promises.isJoining();
     }
 
     void beginJoining() throws IOException {
         write(joining(), "this node has not caught up with its group yet\n");
+        promises.reset(true);
     }
 
     void joined() throws IOException {
+        promises.joined();
         Files.deleteIfExists(joining());
         sync();
     }

@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
@@ -17,6 +16,7 @@ import io.tamada.dcs.raft.machine.KvMachine;
 import io.tamada.dcs.raft.machine.LogClock;
 import io.tamada.dcs.raft.machine.Outcome;
 import io.tamada.dcs.raft.wire.Address;
+import io.tamada.dcs.raft.wire.Peers;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the committed log to the [KvMachine], on the consensus library's state machine thread.
@@ -47,6 +48,9 @@ final class RaftMachine extends StateMachineAdapter {
 
         /// Entries were applied.
         void applied(int entries);
+
+        /// A snapshot was loaded.
+        default void snapshotLoaded() {}
 
         /// A session was opened or renewed.
         void granted(long ttlNanos);
@@ -164,8 +168,7 @@ final class RaftMachine extends StateMachineAdapter {
 
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
-        PeerId found = context.getLeaderId();
-        ledBy(new Address(found.getIp(), found.getPort()));
+        ledBy(Peers.address(context.getLeaderId()));
     }
 
     @Override
@@ -175,7 +178,13 @@ final class RaftMachine extends StateMachineAdapter {
 
     @Override
     public void onConfigurationCommitted(Configuration members) {
-        LOG.log(System.Logger.Level.INFO, "raft members: " + members);
+        LOG.log(
+                System.Logger.Level.INFO,
+                "raft members: "
+                        + members.listPeers().stream()
+                                .map(Peers::address)
+                                .map(Address::toString)
+                                .collect(Collectors.joining(",")));
     }
 
     @Override
@@ -215,6 +224,7 @@ final class RaftMachine extends StateMachineAdapter {
             appliedIndex = reader.load().getLastIncludedIndex();
             clock.applied(appliedIndex, machine.time());
             changes.changed(machine.revision(), List.of());
+            listener.snapshotLoaded();
             return true;
         } catch (IOException e) {
             LOG.log(

@@ -16,10 +16,14 @@ import io.tamada.dcs.raft.wire.HeartbeatScaler;
 import io.tamada.dcs.raft.wire.Listener;
 import io.tamada.dcs.raft.wire.Messages;
 import io.tamada.dcs.raft.wire.Network;
+import io.tamada.dcs.raft.wire.Peers;
 import io.tamada.dcs.raft.wire.RaftRpcHandlers;
 import io.tamada.dcs.raft.wire.VoteGate;
 import io.tamada.dcs.raft.wire.WireTimers;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,6 +47,11 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     /// The number of entries between two snapshots. It limits the log to a few megabytes.
     private static final int SNAPSHOT_EVERY = 4096;
+
+    private static final AlarmCode NOT_VOTING = AlarmCode.critical("dcs_voter_without_data");
+
+    /// Longer than a node needs to join an intact group.
+    private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
     private static final int REQUESTS_MAX = 256;
 
@@ -69,6 +78,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private final GroupClient client;
     private final Ticker ticker;
     private final @Nullable String damage;
+    private final Deadline catchUp;
     private final VoteGate gate;
     private final GroupIdentity identity;
     private final Membership membership;
@@ -106,6 +116,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                 new GroupClient(storeCaller, settings.nodes(), self, handler, timing.connection());
         this.ticker = new Ticker(machine, handler, timer);
         this.damage = directory.isFresh() ? null : directory.damage();
+        this.catchUp = Deadline.after(time, CATCH_UP);
         this.gate = new VoteGate(!directory.isJoining() && !directory.isFresh() && damage == null);
         RaftRpcHandlers.register(listener, gate, perTask);
         this.scaler = new HeartbeatScaler(timing.heartbeat());
@@ -170,7 +181,24 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         LOG.log(
                 System.Logger.Level.ERROR,
                 what
-                        + "this node will copy the data from the other nodes once they have a majority without it; if they can no longer form a majority, the DCS must be recreated, see \"Restore after a disaster\" in docs/operations.md");
+                        + "this node will copy the data from the other nodes once they have a majority without it; if they can no longer form a majority, the DCS must be recreated, see docs/disaster-recovery.md");
+    }
+
+    /// Returns the alarm of a node that has waited for its group's data for some time.
+    List<Problem> problems() {
+        if (votes() || (damage == null && !directory.isJoining()) || !catchUp.hasPassed()) {
+            return List.of();
+        }
+        return List.of(
+                NOT_VOTING.problem(
+                        "this member does not vote in the embedded DCS until it has copied the data from a majority of the other voters"
+                                + (damage == null
+                                        ? ""
+                                        : "; its own data in "
+                                                + directory
+                                                + " cannot be used: "
+                                                + damage),
+                        "start the other voters; if their data is lost too, recreate the DCS as docs/disaster-recovery.md describes"));
     }
 
     /// Whether the node's data is unreadable, so that it must copy the group's data before it
@@ -217,8 +245,8 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     /// @param initial the members to use while the log lists none; empty for a node that waits to
     ///   receive a log
     void startConsensus(List<Address> initial) {
-        PeerId id = peer(self);
-        Configuration members = new Configuration(initial.stream().map(RaftNode::peer).toList());
+        PeerId id = Peers.of(self);
+        Configuration members = new Configuration(initial.stream().map(Peers::of).toList());
         NodeManager.getInstance().addAddress(id.getEndpoint());
         try {
             NodeOptions options =
@@ -249,10 +277,6 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         }
     }
 
-    private static PeerId peer(Address address) {
-        return new PeerId(address.host(), address.port());
-    }
-
     private void asked(Listener.IncomingRequest incoming) throws IOException {
         RaftRequest.Received received = RaftRequest.read(incoming.body());
         if (!requestPermits.tryAcquire()) {
@@ -261,15 +285,25 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         }
         perTask.execute(() -> {
             try {
-                incoming.answer(
-                        Messages.ASK,
-                        Reply.bytes(handler.answer(received.ask(), received.millis())));
+                incoming.answer(Messages.ASK, Reply.bytes(answer(received)));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {
                 requestPermits.release();
             }
         });
+    }
+
+    private Reply answer(RaftRequest.Received received) throws InterruptedException {
+        Reply reply = handler.answer(received.ask(), received.millis());
+        if (!(reply instanceof Reply.NotLeader(Address leader, boolean _))
+                || leader == null
+                || leader.equals(self)) {
+            return reply;
+        }
+        return received.forward()
+                ? client.forward(leader, received.ask(), received.millis())
+                : new Reply.NotLeader(leader, true);
     }
 
     GroupClient client() {
@@ -301,9 +335,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         return Optional.of(
                 members == null || members.isEmpty()
                         ? settings.nodes()
-                        : members.listPeers().stream()
-                                .map(peer -> new Address(peer.getIp(), peer.getPort()))
-                                .toList());
+                        : members.listPeers().stream().map(Peers::address).toList());
     }
 
     /// Returns the index of the last entry applied here.
@@ -343,11 +375,25 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     public void applied(int entries) {
         ticker.reconsider();
         sinceSnapshot += entries;
-        Node here = node;
-        if (sinceSnapshot >= SNAPSHOT_EVERY && here != null) {
+        if (sinceSnapshot >= SNAPSHOT_EVERY) {
             sinceSnapshot = 0;
+            snapshot();
+        }
+    }
+
+    @Override
+    public void snapshotLoaded() {
+        directory.snapshotStored();
+    }
+
+    /// Starts to take a snapshot, after which the library discards old entries.
+    void snapshot() {
+        Node here = node;
+        if (here != null) {
             here.snapshot(status -> {
-                if (!status.isOk()) {
+                if (status.isOk()) {
+                    directory.snapshotStored();
+                } else {
                     LOG.log(
                             System.Logger.Level.WARNING,
                             "raft: failed to take a snapshot: " + status.getErrorMsg());
@@ -388,7 +434,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
             here.shutdown();
             joinFor(here, Duration.ofSeconds(5));
         }
-        NodeManager.getInstance().removeAddress(peer(self).getEndpoint());
+        NodeManager.getInstance().removeAddress(Peers.of(self).getEndpoint());
         consensusCaller.close();
         storeCaller.close();
         listener.close();

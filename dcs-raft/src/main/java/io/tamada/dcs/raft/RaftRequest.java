@@ -71,14 +71,26 @@ sealed interface RaftRequest {
     /// A received request.
     ///
     /// @param millis how long the sender waits for the response
-    record Received(RaftRequest ask, int millis) {}
+    /// @param forward whether a node that is not the leader is to pass it on
+    record Received(RaftRequest ask, int millis, boolean forward) {}
 
     int VERSION = 1;
 
+    /// Precedes the type of a request that is to be forwarded. Only a node that has offered that
+    /// knows it.
+    int FORWARD = 8;
+
     static byte[] bytes(RaftRequest ask, int millis) {
+        return bytes(ask, millis, false);
+    }
+
+    static byte[] bytes(RaftRequest ask, int millis, boolean forward) {
         return CommandCodec.written(out -> {
             out.writeByte(VERSION);
             out.writeInt(millis);
+            if (forward) {
+                out.writeByte(FORWARD);
+            }
             switch (ask) {
                 case Propose(byte[] command, boolean _) -> {
                     out.writeByte(1);
@@ -117,7 +129,8 @@ sealed interface RaftRequest {
             throw new IOException("unsupported request version " + version + "; upgrade this node");
         }
         int millis = Math.clamp(in.readInt(), 0, 120_000);
-        int kind = in.readUnsignedByte();
+        int first = in.readUnsignedByte();
+        int kind = first == FORWARD ? in.readUnsignedByte() : first;
         RaftRequest ask =
                 switch (kind) {
                     case 1 -> new Propose(in.readAllBytes(), false);
@@ -129,7 +142,7 @@ sealed interface RaftRequest {
                     case 7 -> new Remove(address(Texts.read(in)));
                     default -> throw new IOException("unknown request type " + kind);
                 };
-        return new Received(ask, millis);
+        return new Received(ask, millis, first == FORWARD);
     }
 
     private static Address address(String text) throws IOException {

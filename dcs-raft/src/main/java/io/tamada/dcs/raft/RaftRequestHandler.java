@@ -11,6 +11,7 @@ import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.machine.LogClock;
 import io.tamada.dcs.raft.machine.Outcome;
 import io.tamada.dcs.raft.wire.Address;
+import io.tamada.dcs.raft.wire.Peers;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.Errors;
 import java.io.IOException;
@@ -159,7 +160,7 @@ final class RaftRequestHandler {
 
     private Reply join(Node here, LogClock.Leadership leadership, Address who, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
-        PeerId peer = peer(who);
+        PeerId peer = Peers.of(who);
         if (here.listPeers().contains(peer)) {
             settle(here, leadership, millis);
         } else {
@@ -176,7 +177,7 @@ final class RaftRequestHandler {
                 here.listPeers().stream()
                         .map(peer ->
                                 new StoreServers.Server(
-                                        peer.getIp() + ":" + peer.getPort(),
+                                        Peers.address(peer).toString(),
                                         peer.equals(here.getLeaderId()),
                                         heard.contains(peer)))
                         .toList());
@@ -186,7 +187,7 @@ final class RaftRequestHandler {
     /// remaining voters still have one.
     private Reply remove(Node here, LogClock.Leadership leadership, Address who, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
-        PeerId peer = peer(who);
+        PeerId peer = Peers.of(who);
         if (here.listAlivePeers().contains(peer)) {
             return new Reply.Decided(
                     new Outcome.Refused(
@@ -199,10 +200,6 @@ final class RaftRequestHandler {
             settle(here, leadership, millis);
         }
         return new Reply.Decided(new Outcome.Applied(readIndex(here, millis)));
-    }
-
-    private static PeerId peer(Address address) {
-        return new PeerId(address.host(), address.port());
     }
 
     /// Waits for pending membership changes. The library lists the members of an uncommitted

@@ -1,6 +1,8 @@
 package io.tamada.dcs.raft;
 
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests to the Raft leader.
@@ -13,5 +15,15 @@ interface RaftRequestSender {
     /// Returns the error if the nodes reject the password of this client; otherwise null.
     default @Nullable String denial() {
         return null;
+    }
+
+    /// Returns why the last request has failed, if this client can tell; otherwise null.
+    default @Nullable Problem outage() {
+        return null;
+    }
+
+    /// Returns the problems of the local node.
+    default List<Problem> problems() {
+        return List.of();
     }
 }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Stores one cluster's keys in the Raft group.
@@ -44,6 +45,7 @@ final class RaftStore implements KeyValueStore {
     private final ChangeWatch watch;
     private final AccessDenial denial = new AccessDenial();
     private final AutoCloseable group;
+    private volatile @Nullable Problem outage;
     private volatile boolean closed;
 
     /// @param group closed together with this object
@@ -61,13 +63,21 @@ final class RaftStore implements KeyValueStore {
 
     @Override
     public List<Problem> problems() {
-        return denial.problems();
+        return Stream.of(
+                        denial.problems().stream(),
+                        Stream.ofNullable(outage),
+                        client.problems().stream())
+                .flatMap(problems -> problems)
+                .toList();
     }
 
     @Override
     public Range range(Deadline by) throws InterruptedException {
         Reply reply = ask(new RaftRequest.Range(paths.prefix()), by);
-        denial.record(reply instanceof Reply.Failed ? client.denial() : null);
+        String denied = reply instanceof Reply.Failed ? client.denial() : null;
+        denial.record(denied);
+        outage = reply instanceof Reply.Failed && denied == null ? client.outage() : null;
+
         return switch (reply) {
             case Reply.Entries(List<KvEntry> entries) -> new Range.Seen(relative(entries));
             case Reply.Failed(String problem) -> new Range.Unknown(problem);

@@ -3,9 +3,12 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Network;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A Raft node that recovers from a full disk.
 ///
@@ -96,6 +99,21 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     @Override
     public Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
         return node.client().ask(ask, by);
+    }
+
+    @Override
+    public @Nullable String denial() {
+        return node.client().denial();
+    }
+
+    @Override
+    public @Nullable Problem outage() {
+        return node.client().outage();
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return node.problems();
     }
 
     @Override

@@ -53,7 +53,12 @@ sealed interface Reply {
     /// The request was not executed, and must be sent to another node.
     ///
     /// @param leader the leader known to the responding node
-    record NotLeader(@Nullable Address leader) implements Reply {}
+    /// @param forwards whether that node offers to forward requests to the leader
+    record NotLeader(@Nullable Address leader, boolean forwards) implements Reply {
+        NotLeader(@Nullable Address leader) {
+            this(leader, false);
+        }
+    }
 
     /// The outcome is unknown.
     record Failed(String problem) implements Reply {}
@@ -101,9 +106,13 @@ sealed interface Reply {
                         out.writeBoolean(server.heard());
                     }
                 }
-                case NotLeader(Address leader) -> {
+                case NotLeader(Address leader, boolean forwards) -> {
                     out.writeByte(6);
                     Texts.write(out, leader == null ? "" : leader.toString());
+                    if (forwards) {
+                        // Releases up to 0.3.0 ignore this byte.
+                        out.writeByte(1);
+                    }
                 }
                 case Failed(String problem) -> {
                     out.writeByte(7);
@@ -130,7 +139,7 @@ sealed interface Reply {
             case 3 -> changes(in);
             case 4 -> new Joined(in.readLong());
             case 5 -> new Census(in.readBoolean());
-            case 6 -> notLeader(Texts.read(in));
+            case 6 -> notLeader(Texts.read(in), in.read() == 1);
             case 7 -> new Failed(Texts.read(in));
             case 8 -> members(in);
             default -> throw new IOException("unknown response type " + kind);
@@ -163,9 +172,9 @@ sealed interface Reply {
         return new Members(servers);
     }
 
-    private static Reply notLeader(String leader) throws IOException {
+    private static Reply notLeader(String leader, boolean forwards) throws IOException {
         try {
-            return new NotLeader(leader.isEmpty() ? null : Address.parse(leader));
+            return new NotLeader(leader.isEmpty() ? null : Address.parse(leader), forwards);
         } catch (IllegalArgumentException e) {
             throw new IOException(e);
         }

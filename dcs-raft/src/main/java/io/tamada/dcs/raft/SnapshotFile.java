@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// A snapshot file: a checksum followed by the state of the state machine.
 final class SnapshotFile {
@@ -32,22 +33,20 @@ final class SnapshotFile {
         return CommandCodec.read("the snapshot", state(directory), KvMachine::load);
     }
 
-    /// Verifies the newest snapshot in the library's snapshot directory.
-    ///
-    /// @throws IOException if it is damaged
-    static void check(Path snapshots) throws IOException {
-        if (Files.exists(snapshots)) {
-            try (Stream<Path> found = Files.list(snapshots)) {
-                Path newest = found.max(Comparator.comparingLong(SnapshotFile::index)).orElse(null);
-                if (newest != null && index(newest) >= 0) {
-                    state(newest);
-                }
-            }
+    /// Returns the newest complete snapshot in the library's snapshot directory; null for none.
+    static @Nullable Path newest(Path snapshots) throws IOException {
+        if (Files.notExists(snapshots)) {
+            return null;
+        }
+        try (Stream<Path> found = Files.list(snapshots)) {
+            return found.filter(path -> index(path) >= 0)
+                    .max(Comparator.comparingLong(SnapshotFile::index))
+                    .orElse(null);
         }
     }
 
     /// Returns the last index included in a snapshot directory, or -1 for an incomplete snapshot.
-    private static long index(Path directory) {
+    static long index(Path directory) {
         String name = String.valueOf(directory.getFileName());
         return name.matches("snapshot_[0-9]{1,18}")
                 ? Long.parseLong(name.substring("snapshot_".length()))

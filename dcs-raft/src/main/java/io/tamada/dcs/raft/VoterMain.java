@@ -11,6 +11,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,10 @@ public final class VoterMain {
                 throw new IllegalArgumentException(
                         "raft.self_addr is missing; set it to the address at which the other members reach this voter");
             }
+            if (Objects.toString(settings.password(), "").startsWith("#FIXME")) {
+                throw new IllegalArgumentException("raft.password: replace the placeholder #FIXME");
+            }
+
             return RecoveringNode.open(settings, RaftProvider.network(settings), new SystemTime());
         } catch (IllegalArgumentException e) {
             errors.println("tamada-raft-voter: " + Errors.text(e).lines().findFirst().orElse(""));

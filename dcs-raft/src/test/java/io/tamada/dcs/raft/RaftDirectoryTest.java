@@ -20,17 +20,15 @@ class RaftDirectoryTest {
     @Test
     void aDamagedSnapshotIsSetAsideAsAWhole() throws Exception {
         try (RaftDirectory folder = RaftDirectory.open(base, SELF)) {
-            for (int index : new int[] {9, 10}) {
-                SnapshotFile.write(
-                        Files.createDirectories(folder.snapshot().resolve("snapshot_" + index)),
-                        CommandCodec.written(new KvMachine()::save));
-            }
-            assertThat(folder.damage()).isNull();
+            SnapshotFile.write(
+                    Files.createDirectories(folder.snapshot().resolve("snapshot_10")),
+                    CommandCodec.written(new KvMachine()::save));
+            Files.createFile(folder.snapshot().resolve("snapshot_10/__raft_snapshot_meta"));
             Path state = folder.snapshot().resolve("snapshot_10").resolve(SnapshotFile.NAME);
             byte[] bytes = Files.readAllBytes(state);
             bytes[bytes.length - 1] ^= 1;
             Files.write(state, bytes);
-            assertThat(folder.damage()).contains("damaged");
+            assertThat(folder.damage()).contains("checksum mismatch");
 
             Path aside = folder.setAside();
             assertThat(folder.damage()).isNull();

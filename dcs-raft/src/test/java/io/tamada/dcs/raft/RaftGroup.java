@@ -5,6 +5,7 @@ import io.tamada.dcs.KeyValueStore;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupSecret;
 import io.tamada.dcs.raft.wire.Network;
+import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.Deadline;
@@ -59,6 +60,12 @@ final class RaftGroup implements AutoCloseable {
     static RaftGroup patient(int size, Path folder) throws IOException, InterruptedException {
         Map<String, Object> timing = Map.of("min_timeout", 1.8, "max_timeout", 2.8);
         return started(new RaftGroup(freeAddresses(size), folder, timing));
+    }
+
+    /// One whose elections take little time.
+    static RaftGroup quick(List<Address> addresses, Path folder) throws InterruptedException {
+        return started(
+                new RaftGroup(addresses, folder, Map.of("min_timeout", 0.31, "max_timeout", 0.5)));
     }
 
     private static RaftGroup started(RaftGroup group) throws InterruptedException {
@@ -164,6 +171,37 @@ final class RaftGroup implements AutoCloseable {
         });
     }
 
+    /// Keeps one member from connecting to another.
+    void block(int from, int to) {
+        network(from).cut(address -> !address.equals(addresses.get(to)), true);
+    }
+
+    /// Returns when the member has replaced its log so far with a snapshot.
+    void snapshot(int member) {
+        long index =
+                running.values().stream()
+                        .mapToLong(each -> each.node().appliedIndex())
+                        .max()
+                        .orElseThrow();
+        Eventually.await(
+                "a snapshot",
+                () -> {
+                    node(member).snapshot();
+                    return new Promises(directory(member).resolve("promised")).snapshot().index()
+                            >= index;
+                });
+    }
+
+    /// Writes a key, also while a leader is being elected.
+    void write(int member, String key) {
+        Eventually.await(
+                "a write through member " + member,
+                () ->
+                        store(member)
+                                .put(key, "value", Precondition.whatever(), null, in(5))
+                                .isApplied());
+    }
+
     /// Cuts every connection of every member, or lets them connect again.
     void silence(boolean silent) {
         running.values()
@@ -219,7 +257,8 @@ final class RaftGroup implements AutoCloseable {
 
     /// Returns the directory of a member's files.
     Path directory(int member) {
-        return folder.resolve("raft-127.0.0.1_" + address(member).port());
+        Address own = address(member);
+        return folder.resolve("raft-" + own.host().replace(':', '_') + "_" + own.port());
     }
 
     /// Returns the first file of a member's log.

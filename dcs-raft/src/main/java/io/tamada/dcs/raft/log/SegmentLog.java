@@ -29,6 +29,7 @@ public final class SegmentLog implements LogStorage {
 
     private final SegmentFiles files;
     private final Appending appending;
+    private final End end;
     private final Object lock = new Object();
     private @Nullable LogEntryEncoder encoder;
     private @Nullable LogEntryDecoder decoder;
@@ -38,7 +39,16 @@ public final class SegmentLog implements LogStorage {
         void received(long firstIndex, int count);
     }
 
-    public SegmentLog(Path directory, int segmentBytes, Appending appending) {
+    /// Is told where the log ends: after it has grown on disk, and before it shrinks.
+    public interface End {
+        void endsAt(long index) throws IOException;
+    }
+
+    /// The first and the last index. The last is zero if the log has never had an entry.
+    public record Extent(long first, long last) {}
+
+    public SegmentLog(Path directory, int segmentBytes, Appending appending, End end) {
+        this.end = end;
         this.appending = appending;
         files = new SegmentFiles(directory, segmentBytes);
     }
@@ -46,10 +56,12 @@ public final class SegmentLog implements LogStorage {
     /// Verifies a whole log, which must not be open.
     ///
     /// @throws CorruptLogException if synced entries are damaged
-    public static void check(Path directory) throws IOException {
+    public static Extent check(Path directory) throws IOException {
         SegmentFiles files = new SegmentFiles(directory, 0);
         files.open();
+        Extent extent = new Extent(files.firstIndex(), files.lastIndex());
         files.close();
+        return extent;
     }
 
     @Override
@@ -62,6 +74,7 @@ public final class SegmentLog implements LogStorage {
                 // A killed process may have left entries only in the page cache. Sync them before
                 // relying on them.
                 files.sync();
+                end.endsAt(files.lastIndex());
                 for (long index = files.firstIndex(); index <= files.lastIndex(); index++) {
                     learnMembers(options.getConfigurationManager(), entry(index));
                 }
@@ -167,12 +180,26 @@ public final class SegmentLog implements LogStorage {
 
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
-        return changed("truncate the end of", () -> files.truncateAfter(lastIndexKept));
+        return changed(
+                "truncate the end of",
+                () -> {
+                    keepAtMost(lastIndexKept);
+                    files.truncateAfter(lastIndexKept);
+                });
     }
 
     @Override
     public boolean reset(long nextLogIndex) {
-        return changed("reset", () -> files.startAnew(nextLogIndex));
+        return changed(
+                "reset",
+                () -> {
+                    keepAtMost(nextLogIndex - 1);
+                    files.startAnew(nextLogIndex);
+                });
+    }
+
+    private void keepAtMost(long index) throws IOException {
+        end.endsAt(Math.min(index, files.lastIndex()));
     }
 
     private boolean changed(String what, Change change) {
@@ -183,6 +210,7 @@ public final class SegmentLog implements LogStorage {
             // Sync outside the lock: a reader blocked by a slow disk would stall the whole node.
             // All changes come from one thread.
             files.sync();
+            end.endsAt(files.lastIndex());
             return true;
         } catch (IOException e) {
             LOG.log(

@@ -26,7 +26,7 @@ public final class Caller implements AutoCloseable {
     private final long idleTimeoutNanos;
     private final Map<Address, Channel> channels = new ConcurrentHashMap<>();
     private volatile Consumer<Address> connected = _ -> {};
-    private volatile @Nullable String wrongPassword;
+    private final Map<Address, String> wrongPasswords = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     /// Receives the result of a request. Exactly one method is called, once, on any thread.
@@ -86,10 +86,10 @@ public final class Caller implements AutoCloseable {
         return channels.computeIfAbsent(to, Channel::new);
     }
 
-    /// Returns the error of a handshake that failed on the password; null if none has since the
-    /// last one that succeeded.
+    /// Returns the error of a node whose last handshake failed on the password; null if there is
+    /// none.
     public @Nullable String wrongPassword() {
-        return wrongPassword;
+        return wrongPasswords.values().stream().findFirst().orElse(null);
     }
 
     /// Whether this caller is closed.
@@ -221,7 +221,7 @@ public final class Caller implements AutoCloseable {
         private void establish() {
             try {
                 List<Call> overdue = adopt(network.connect(to, connectMillis));
-                wrongPassword = null;
+                wrongPasswords.remove(to);
                 overdue.forEach(
                         call -> call.failed(false, to + " is not keeping up with requests"));
                 if (!closed) {
@@ -266,7 +266,9 @@ public final class Caller implements AutoCloseable {
             String problem = context + ": " + Rejections.reason(cause);
             rejections.log(context, cause);
             if (cause instanceof WrongPasswordException) {
-                wrongPassword = problem;
+                wrongPasswords.put(to, problem);
+            } else {
+                wrongPasswords.remove(to);
             }
             List<Call> failed;
             synchronized (this) {

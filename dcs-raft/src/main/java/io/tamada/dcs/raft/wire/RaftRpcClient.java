@@ -1,7 +1,6 @@
 package io.tamada.dcs.raft.wire;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.RpcOptions;
@@ -45,7 +44,7 @@ final class RaftRpcClient implements RpcClient {
     private void connected(Address to) {
         ReplicatorGroup group = replicators;
         if (group != null) {
-            group.checkReplicator(new PeerId(to.host(), to.port()), true);
+            group.checkReplicator(Peers.of(to), true);
         }
     }
 
@@ -64,21 +63,21 @@ final class RaftRpcClient implements RpcClient {
 
     @Override
     public boolean checkConnection(Endpoint endpoint) {
-        return caller().isConnected(address(endpoint));
+        return caller().isConnected(Peers.address(endpoint));
     }
 
     @Override
     public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
-        boolean connected = caller().isConnected(address(endpoint));
+        boolean connected = caller().isConnected(Peers.address(endpoint));
         if (!connected && createIfAbsent) {
-            caller().connect(address(endpoint));
+            caller().connect(Peers.address(endpoint));
         }
         return connected;
     }
 
     @Override
     public void closeConnection(Endpoint endpoint) {
-        caller().disconnect(address(endpoint));
+        caller().disconnect(Peers.address(endpoint));
     }
 
     @Override
@@ -131,7 +130,7 @@ final class RaftRpcClient implements RpcClient {
         }
         byte[] body = ((Message) request).toByteArray();
         caller().call(
-                        address(endpoint),
+                        Peers.address(endpoint),
                         Messages.typeOf(request),
                         body,
                         timeoutMs,
@@ -169,9 +168,5 @@ final class RaftRpcClient implements RpcClient {
         } catch (RejectedExecutionException _) {
             // The node is shutting down, so no caller is waiting.
         }
-    }
-
-    static Address address(Endpoint endpoint) {
-        return new Address(endpoint.getIp(), endpoint.getPort());
     }
 }

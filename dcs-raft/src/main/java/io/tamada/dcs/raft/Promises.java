@@ -1,0 +1,146 @@
+package io.tamada.dcs.raft;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.tamada.dcs.raft.log.SegmentLog;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/// The record of what a node has stored, against which its files are checked at the next start. A
+/// log that was deleted or cut short looks like one that never had those entries.
+///
+/// The record may understate, but never overstates. It grows after the data is on disk, without a
+/// flush of its own, and shrinks durably before the data does. A record that is missing or damaged,
+/// as in the directory of an earlier release, states nothing. Thread-safe.
+final class Promises implements SegmentLog.End {
+    private static final int BODY = 8 + 8 + 4 + 8 + 4 + 1;
+
+    private final Path file;
+    private long index;
+    private Vote vote = Vote.NONE;
+    private Snapshot snapshot = Snapshot.NONE;
+    private boolean joining;
+
+    /// @param candidate a hash of the name; zero if the node has not voted in this term
+    record Vote(long term, int candidate) {
+        static final Vote NONE = new Vote(0, 0);
+
+        static Vote of(long term, PeerId candidate) {
+            return new Vote(term, candidate.isEmpty() ? 0 : candidate.toString().hashCode() | 1);
+        }
+
+        boolean includes(Vote earlier) {
+            return term > earlier.term
+                    || (term == earlier.term
+                            && (earlier.candidate == 0 || candidate == earlier.candidate));
+        }
+    }
+
+    /// @param checksum of the library's description of the snapshot, which has none of its own
+    record Snapshot(long index, int checksum) {
+        static final Snapshot NONE = new Snapshot(0, 0);
+    }
+
+    Promises(Path file) {
+        this.file = file;
+        try (InputStream stored = Files.newInputStream(file)) {
+            byte[] bytes = stored.readNBytes(BODY + Integer.BYTES);
+            ByteBuffer in = ByteBuffer.wrap(bytes);
+            if (bytes.length == BODY + Integer.BYTES
+                    && in.getInt(BODY) == checksum(Arrays.copyOf(bytes, BODY))) {
+                index = in.getLong();
+                vote = new Vote(in.getLong(), in.getInt());
+                snapshot = new Snapshot(in.getLong(), in.getInt());
+                joining = in.get() == 1;
+            }
+        } catch (IOException _) {
+            // It states nothing.
+        }
+    }
+
+    /// The last entry that the node has stored.
+    synchronized long index() {
+        return index;
+    }
+
+    synchronized Vote vote() {
+        return vote;
+    }
+
+    synchronized Snapshot snapshot() {
+        return snapshot;
+    }
+
+    /// Whether the node has made promises that it no longer knows.
+    synchronized boolean isJoining() {
+        return joining;
+    }
+
+    @Override
+    public synchronized void endsAt(long last) throws IOException {
+        boolean shrinks = last < index;
+        index = last;
+        if (shrinks) {
+            write(true);
+        } else {
+            grow();
+        }
+    }
+
+    synchronized void stored(Vote latest) {
+        vote = latest;
+        grow();
+    }
+
+    synchronized void stored(Snapshot latest) {
+        snapshot = latest;
+        grow();
+    }
+
+    /// Forgets all data.
+    synchronized void reset(boolean joins) throws IOException {
+        index = 0;
+        vote = Vote.NONE;
+        snapshot = Snapshot.NONE;
+        joining = joins;
+        write(true);
+    }
+
+    synchronized void joined() throws IOException {
+        joining = false;
+        write(true);
+    }
+
+    private void grow() {
+        try {
+            write(false);
+        } catch (IOException _) {
+            // The previous record understates.
+        }
+    }
+
+    /// Writes in place, which needs no free space and stays within one sector.
+    private void write(boolean durably) throws IOException {
+        ByteBuffer out = ByteBuffer.allocate(BODY + Integer.BYTES);
+        out.putLong(index).putLong(vote.term()).putInt(vote.candidate());
+        out.putLong(snapshot.index()).putInt(snapshot.checksum()).put((byte) (joining ? 1 : 0));
+        out.putInt(checksum(Arrays.copyOf(out.array(), BODY)));
+        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+            open.write(out.array());
+            if (durably) {
+                open.getFD().sync();
+            }
+        }
+    }
+
+    static int checksum(byte[] bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes);
+        return (int) crc.getValue();
+    }
+}

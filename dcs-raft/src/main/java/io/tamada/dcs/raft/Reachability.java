@@ -1,0 +1,64 @@
+package io.tamada.dcs.raft;
+
+import io.tamada.dcs.raft.wire.Address;
+import io.tamada.dcs.raft.wire.Caller;
+import io.tamada.dcs.raft.wire.Messages;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The nodes that do not respond to this one. They are probed in the background, so that no request
+/// has to wait to learn whether a link works again. Thread-safe.
+final class Reachability {
+    private final Caller caller;
+    private final int timeoutMillis;
+    private final Set<Address> unreachable = ConcurrentHashMap.newKeySet();
+    private final Set<Address> probing = ConcurrentHashMap.newKeySet();
+
+    Reachability(Caller caller, int timeoutMillis) {
+        this.caller = caller;
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    /// Also starts a probe if the result is true.
+    boolean isUnreachable(Address node) {
+        boolean silent = unreachable.contains(node);
+        if (silent) {
+            probe(node);
+        }
+        return silent;
+    }
+
+    void record(Address node, boolean responded) {
+        if (responded) {
+            unreachable.remove(node);
+        } else {
+            unreachable.add(node);
+        }
+    }
+
+    /// Finds out whether a node responds, without blocking.
+    void probe(Address node) {
+        if (!probing.add(node)) {
+            return;
+        }
+
+        caller.call(
+                node,
+                Messages.ASK,
+                RaftRequest.bytes(new RaftRequest.Census(), timeoutMillis),
+                timeoutMillis,
+                new Caller.Answer() {
+                    @Override
+                    public void answered(int type, byte[] body) {
+                        record(node, true);
+                        probing.remove(node);
+                    }
+
+                    @Override
+                    public void failed(boolean sent, boolean timedOut, String problem) {
+                        record(node, false);
+                        probing.remove(node);
+                    }
+                });
+    }
+}

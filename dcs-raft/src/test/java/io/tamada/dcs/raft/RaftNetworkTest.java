@@ -1,0 +1,125 @@
+package io.tamada.dcs.raft;
+
+import static io.tamada.dcs.raft.RaftGroup.in;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.KeyValueStore.Range;
+import io.tamada.dcs.raft.wire.Address;
+import io.tamada.ha.dcs.StoreServers;
+import io.tamada.testkit.Eventually;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("integration")
+@Execution(ExecutionMode.CONCURRENT)
+class RaftNetworkTest {
+    @TempDir private Path folder;
+
+    @ParameterizedTest
+    @CsvSource({"3, true", "3, false", "5, true", "5, false"})
+    void everyVoterIsServedWhicheverLinkIsCut(int size, boolean bothWays) throws Exception {
+        try (RaftGroup group = RaftGroup.started(size, folder)) {
+            for (int from = 0; from < size; from++) {
+                for (int to = bothWays ? from + 1 : 0; to < size; to++) {
+                    if (from == to) {
+                        continue;
+                    }
+
+                    group.block(from, to);
+                    if (bothWays) {
+                        group.block(to, from);
+                    }
+                    for (int member = 0; member < size; member++) {
+                        group.write(member, from + "-" + to);
+                        assertThat(group.store(member).range(in(30)))
+                                .isInstanceOf(Range.Seen.class);
+                    }
+                    group.heal();
+                }
+            }
+        }
+    }
+
+    @Test
+    void aVoterThatHasLostTheLeadersHeartbeatsIsServedWithoutAnElection() throws Exception {
+        try (RaftGroup group = RaftGroup.patient(3, folder)) {
+            int leader = group.leader();
+            int far = (leader + 1) % 3;
+            group.block(leader, far);
+            group.block(far, leader);
+            RaftGroup.await("it knows no leader", () -> group.node(far).handler().leader() == null);
+
+            group.write(far, "a");
+
+            assertThat(group.leader()).isEqualTo(leader);
+        }
+    }
+
+    @Test
+    void aLostMajorityIsNamedWithItsVoters() throws Exception {
+        try (RaftGroup group = RaftGroup.started(3, folder);
+                RaftStore tool = group.client("secret")) {
+            group.stop(0);
+            group.stop(1);
+
+            for (RaftStore store : List.of(tool, group.store(2))) {
+                Eventually.await(
+                        "the cause",
+                        () ->
+                                store.range(in(1)) instanceof Range.Unknown
+                                        && !store.problems().isEmpty());
+                assertThat(store.problems())
+                        .singleElement()
+                        .satisfies(problem -> {
+                            assertThat(problem.code().id()).isEqualTo("dcs_no_majority");
+                            assertThat(problem.message())
+                                    .contains(
+                                            group.address(0).toString(),
+                                            group.address(1).toString());
+                        });
+            }
+        }
+    }
+
+    @Test
+    void aGroupOnIpv6ElectsAndTransfersSnapshots() throws Exception {
+        List<Address> addresses =
+                RaftGroup.freeAddresses(3).stream()
+                        .map(free -> new Address("::1", free.port()))
+                        .toList();
+        try (RaftGroup group = RaftGroup.quick(addresses, folder)) {
+            group.stop(2);
+            // The library keeps the entries since the previous snapshot.
+            for (String key : List.of("a", "b")) {
+                group.write(0, key);
+                group.snapshot(0);
+                group.snapshot(1);
+            }
+            group.start(2);
+            Eventually.await(
+                    "it has received a snapshot",
+                    () -> SnapshotFile.newest(group.directory(2).resolve("snapshot")) != null);
+
+            assertThat(group.store(2).servers().orElseThrow().list(in(30)))
+                    .isInstanceOfSatisfying(
+                            StoreServers.Listing.Seen.class,
+                            seen ->
+                                    assertThat(seen.servers())
+                                            .extracting(StoreServers.Server::address)
+                                            .containsExactlyInAnyOrderElementsOf(
+                                                    addresses.stream()
+                                                            .map(Address::toString)
+                                                            .toList()));
+            int leader = group.leader();
+            group.stop(leader);
+            group.write((leader + 1) % 3, "c");
+        }
+    }
+}
