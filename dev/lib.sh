@@ -78,6 +78,23 @@ copy_tools() {
     cp -r "$repository"/testing/{harness,testkit}/target/classes/io "$repository"/dev/target/classes/demo "$1"
 }
 
+# run_with_two_versions CLASS ARGUMENT...: runs a tool on a copy of the distribution, with the installed and a newer PostgreSQL.
+run_with_two_versions() {
+    local programs
+    programs=$(dirname "$(readlink -f "$(command -v initdb)")")
+    find_member_user
+    require_newer_postgresql
+    folder=$(mktemp -d "${TMPDIR:-/tmp}/tamada-measure.XXXXXX")
+    trap 'rm -rf "$folder"' EXIT
+    cp -rp "$repository/dist/target/tamada" "$folder/tamada"
+    copy_tools "$folder/classes"
+    chmod 755 "$folder"
+    [ -z "$user" ] || chown -R "$user:" "$folder"
+    cd "$folder" || return
+    run_as_user "$JAVA_HOME/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --enable-native-access=ALL-UNNAMED \
+        -cp "$folder/classes:$folder/tamada/lib/*" "$1" "$folder" "$folder/tamada" "$programs" "$TAMADA_NEW_BIN_DIR" "${@:2}"
+}
+
 # start_cache DIRECTORY: prints the path of the agent's class cache in that unpacked distribution.
 start_cache() {
     local core

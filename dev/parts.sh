@@ -28,8 +28,10 @@ part long-simulation    full  background dev/simulate --check
 
 part unit               quick main       tests '!integration & !smoke & !full' .
 part smoke              quick beside     tests 'smoke & !full' .
-part servers            all   main       tests 'integration & !smoke & !full' '^(?!dist/)'
-part clusters           all   main       tests 'integration & !smoke & !full' '^dist/'
+part host-faults        all   beside     tests 'integration & !smoke & !full' '^dist/.*/HostFaultSweep'
+part servers             all   main       tests 'integration & !smoke & !full' '^(?!dist/)'
+part clusters           all   main       tests 'integration & !smoke & !full' '^dist/(?!.*/HostFaultSweep)'
+
 part examples           all   main       dev/examples
 part demo               all   main       ./demo --check
 part full-servers       full  main       tests full '^(?!dist/|pg-manager/)'

@@ -47,6 +47,7 @@ final class Catalog {
                 new Restorable(),
                 new StaysProtected(arena),
                 new TrueVerdict(arena),
+                new OneVerdict(),
                 new IntactDcs());
     }
 

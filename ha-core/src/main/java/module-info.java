@@ -41,6 +41,11 @@ module io.tamada.ha {
             io.tamada.node,
             io.tamada.pg,
             io.tamada.simulator;
+    exports io.tamada.ha.limits to
+            io.tamada.client,
+            io.tamada.configuration,
+            io.tamada.node,
+            io.tamada.rest;
 
     uses io.tamada.ha.dcs.DcsProvider;
 }

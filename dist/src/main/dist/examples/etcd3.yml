@@ -6,7 +6,7 @@ name: node1
 restapi:
   listen: 0.0.0.0:8008
   connect_address: 10.0.0.1:8008
-  authentication: {username: operator, password: change-me}
+  authentication: {username: operator, password: '#FIXME'}
 
 etcd3:
   hosts: ['10.0.0.11:2379', '10.0.0.12:2379', '10.0.0.13:2379']
@@ -15,7 +15,7 @@ etcd3:
   # cert: /etc/tamada/etcd-client.crt
   # key: /etc/tamada/etcd-client.key
   # username: tamada
-  # password: change-me
+  # password: '#FIXME'
 
 bootstrap:
   dcs: {postgresql: {use_pg_rewind: true}}
@@ -32,6 +32,6 @@ postgresql:
     - host replication replicator 10.0.0.0/24 scram-sha-256
     - host all all 10.0.0.0/24 scram-sha-256
   authentication:
-    superuser: {username: postgres, password: change-me}
-    replication: {username: replicator, password: change-me}
-    rewind: {username: rewinder, password: change-me}
+    superuser: {username: postgres, password: '#FIXME'}
+    replication: {username: replicator, password: '#FIXME'}
+    rewind: {username: rewinder, password: '#FIXME'}

@@ -8,13 +8,13 @@ name: node1
 restapi:
   listen: 0.0.0.0:8008
   connect_address: 10.0.0.1:8008
-  authentication: {username: operator, password: change-me}
+  authentication: {username: operator, password: '#FIXME'}
 
 raft:
   self_addr: 10.0.0.1:2222
   partner_addrs: ['10.0.0.2:2222', '10.0.0.3:2222']
   data_dir: /var/lib/tamada/store
-  password: change-me
+  password: '#FIXME'
 
 # Used only when the cluster is bootstrapped. Afterwards, change these settings with `tamadactl edit-config`.
 bootstrap:
@@ -44,6 +44,6 @@ postgresql:
     - host replication replicator 10.0.0.0/24 scram-sha-256
     - host all all 10.0.0.0/24 scram-sha-256
   authentication:
-    superuser: {username: postgres, password: change-me}
-    replication: {username: replicator, password: change-me}
-    rewind: {username: rewinder, password: change-me}
+    superuser: {username: postgres, password: '#FIXME'}
+    replication: {username: replicator, password: '#FIXME'}
+    rewind: {username: rewinder, password: '#FIXME'}

@@ -12,13 +12,13 @@ name: node1
 restapi:
   listen: 0.0.0.0:8008
   connect_address: 10.0.0.1:8008
-  authentication: {username: operator, password: change-me}
+  authentication: {username: operator, password: '#FIXME'}
 
 raft:
   self_addr: 10.0.0.1:2222
   partner_addrs: ['10.0.0.2:2222', '10.0.0.9:2222']
   data_dir: /var/lib/tamada/store
-  password: change-me
+  password: '#FIXME'
 
 bootstrap:
   dcs: {postgresql: {use_pg_rewind: true}}
@@ -35,6 +35,6 @@ postgresql:
     - host replication replicator 10.0.0.0/24 scram-sha-256
     - host all all 10.0.0.0/24 scram-sha-256
   authentication:
-    superuser: {username: postgres, password: change-me}
-    replication: {username: replicator, password: change-me}
-    rewind: {username: rewinder, password: change-me}
+    superuser: {username: postgres, password: '#FIXME'}
+    replication: {username: replicator, password: '#FIXME'}
+    rewind: {username: rewinder, password: '#FIXME'}

@@ -73,16 +73,6 @@ spec:
     - {name: postgresql, port: 5432}
     - {name: rest, port: 8008}
 ---
-apiVersion: v1
-kind: Secret
-metadata:
-  name: demo-passwords
-  labels: {application: tamada, cluster-name: demo}
-stringData:
-  superuser: change-me
-  replication: change-me
-  rest: change-me
----
 # The settings that all members share. The rest comes from each pod's environment.
 apiVersion: v1
 kind: ConfigMap

@@ -2,6 +2,7 @@ package io.tamada.configuration;
 
 import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.Setting.Need;
+import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// Checks that involve more than one value: conflicting settings, and settings that cannot work as
 /// configured.
 final class CrossChecks {
+
+    /// The placeholder up to 0.3.0, with which members may be running.
+    static final String SAMPLE_PASSWORD = "change-me";
 
     private static final String UNFILLED = "#FIXME";
 
@@ -61,6 +65,11 @@ final class CrossChecks {
             });
         } else if (value instanceof List<?> list) {
             list.forEach(item -> unfilled(item, path));
+        } else if (SAMPLE_PASSWORD.equals(value) && catalogue.isSecret(path)) {
+            findings.notice(
+                    local.placeOf(path),
+                    String.join(".", path),
+                    "is the publicly known password of the sample files; change it");
         } else if (value instanceof String text && text.startsWith(UNFILLED)) {
             // A placeholder password is publicly known, and the cluster name and data directory
             // must be set.
@@ -199,6 +208,13 @@ final class CrossChecks {
 
     /// Reports the values that the dynamic configuration parser would not use as written.
     private void firstDynamic() {
+        String tooLarge =
+                ConfigLimit.objection(
+                        ConfigDocument.EMPTY, local.document().section("bootstrap", "dcs"));
+        if (tooLarge != null) {
+            findings.invalid(place("bootstrap", "dcs"), "bootstrap.dcs", tooLarge);
+        }
+
         for (String problem :
                 ClusterSettings.of(local.document().section("bootstrap", "dcs")).problems()) {
             int end = problem.indexOf(':');

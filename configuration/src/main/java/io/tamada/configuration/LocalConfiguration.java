@@ -228,6 +228,17 @@ public final class LocalConfiguration {
         return secrets;
     }
 
+    /// Returns the names of the settings that still have the password of the samples up to 0.3.0.
+    public List<String> samplePasswords() {
+        return catalogue.settings().stream()
+                .filter(setting ->
+                        setting.secret()
+                                && CrossChecks.SAMPLE_PASSWORD.equals(
+                                        document().at(setting.path().toArray(String[]::new))))
+                .map(Setting::name)
+                .toList();
+    }
+
     private void collect(
             @Nullable Object value, List<String> path, Set<String> secrets, Set<String> others) {
         switch (value) {

@@ -4,6 +4,7 @@ import io.tamada.client.Outcome;
 import io.tamada.client.internal.ClientSettings;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.ClusterReading;
 import io.tamada.client.internal.DcsUrl;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.HttpMemberApi;
@@ -127,6 +128,19 @@ public final class Ctl implements AutoCloseable {
                 new ClusterDcs(clusterName(name), group, settings(), providers(), host.time());
         opened.add(cluster);
         return cluster;
+    }
+
+    /// Reads a cluster, and says so if the agents are the source.
+    ///
+    /// @param forPeople false if standard output has a format for programs
+    public ClusterReading read(ClusterDcs cluster, boolean forPeople) {
+        ClusterReading reading = ClusterReading.of(cluster, this::api);
+        if (reading.outage() != null && forPeople) {
+            console().line(ClusterReading.FROM_AGENTS);
+        } else if (reading.outage() != null) {
+            console().printError(ClusterReading.FROM_AGENTS);
+        }
+        return reading;
     }
 
     /// Creates the context for operations on this cluster.

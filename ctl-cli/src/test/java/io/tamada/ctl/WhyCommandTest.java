@@ -53,6 +53,15 @@ class WhyCommandTest {
     private void publish(String name, String fields) {
         bench.key(
                 "members/" + name, "{\"api_url\":\"%s\",%s}".formatted(member(name).url(), fields));
+        String role =
+                name.equals("pg2")
+                        ? "\"role\":\"primary\",\"xlog\":{\"location\":9}"
+                        : "\"role\":\"replica\",\"xlog\":{\"received_location\":9}";
+        member(name)
+                .answer(
+                        "GET /health",
+                        200,
+                        "{%s,%s,\"tamada\":{%s}}".formatted(role, fields, fields));
     }
 
     private void serve(UnaryOperator<String> edit) throws IOException {
@@ -98,7 +107,7 @@ class WhyCommandTest {
         NAMES.forEach(name -> publish(name, "\"state\":\"stopped\",\"alarm\":\"disk full\""));
         assertThat(bench.run(command).out().lines())
                 .hasSizeLessThanOrEqualTo(24)
-                .contains("ALARM, pg1: disk full");
+                .anyMatch(line -> line.startsWith("ALARM, pg1: disk full"));
     }
 
     @Test
@@ -142,8 +151,8 @@ class WhyCommandTest {
         assertThat(bench.run("why").out().lines().limit(3))
                 .containsExactly(
                         "Leader: pg2 since 2026-12-26 06:11:59 (requested switchover or failover)",
-                        "pg0 is not healthy: it does not report streaming replication",
-                        "pg1 is not healthy: its REST API is unreachable");
+                        "Health: degraded, 1 of 3 members healthy",
+                        "ALARM, pg0: replication is broken: no WAL arrives; tamadactl why batman --member pg0");
     }
 
     @Test

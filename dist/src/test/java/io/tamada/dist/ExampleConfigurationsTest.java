@@ -36,8 +36,13 @@ class ExampleConfigurationsTest {
 
     @ParameterizedTest
     @MethodSource("members")
-    void nothingIsWrongWithIt(Path file) {
-        assertThat(read(file).findings()).isEmpty();
+    void onlyItsPasswordsKeepItFromStarting(Path file) {
+        assertThat(read(file).isRefused()).isTrue();
+        assertThat(read(file).findings())
+                .allSatisfy(finding -> {
+                    assertThat(finding.path()).endsWith(".password");
+                    assertThat(finding.text()).contains("placeholder");
+                });
     }
 
     @ParameterizedTest

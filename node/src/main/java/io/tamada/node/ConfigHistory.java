@@ -4,6 +4,7 @@ import io.tamada.configuration.ConfigDifference;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.Timestamps;
+import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.rest.ConfigService;
 import java.time.Instant;
@@ -24,12 +25,21 @@ record ConfigHistory(List<Entry> entries) {
     /// Ten changes, and the configuration before them.
     private static final int ENTRIES_MAX = 11;
 
+    private static final int CHARACTERS_MAX = 1_000_000;
+
     private static final String PAUSE = "pause";
 
     record Entry(Instant time, ConfigDocument config) {}
 
     ConfigHistory {
-        entries = entries.stream().limit(ENTRIES_MAX).toList();
+        int kept = 0;
+        long characters = 0;
+        // One change can always be undone.
+        while (kept < Math.min(entries.size(), ENTRIES_MAX)
+                && (kept < 2 || characters < CHARACTERS_MAX)) {
+            characters += ConfigLimit.characters(entries.get(kept++).config());
+        }
+        entries = List.copyOf(entries.subList(0, kept));
     }
 
     /// Returns this history if the configuration is its newest.

@@ -14,6 +14,7 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.Deadline;
@@ -157,7 +158,7 @@ final class NodeWiring {
                         .postgres(upgradable)
                         .peers(peers)
                         .watchdog(watchdog)
-                        .problems(poolers == null ? List::of : poolers::problems)
+                        .problems(() -> problems(live.local(), poolers))
                         .time(time)
                         .journal(journal == null ? JournalSink.NONE : journal)
                         .config(dynamic)
@@ -312,5 +313,13 @@ final class NodeWiring {
     /// Receives a reloaded configuration before the other components do.
     interface Reloaded {
         void with(LocalConfiguration local) throws IOException;
+    }
+
+    private static List<Problem> problems(LocalConfiguration local, @Nullable Poolers poolers) {
+        List<Problem> all = new ArrayList<>(SamplePasswords.problems(local));
+        if (poolers != null) {
+            all.addAll(poolers.problems());
+        }
+        return all;
     }
 }

@@ -36,6 +36,9 @@ final class RunningNode implements HostProgram {
     /// The agent prints what is logged here as CRITICAL.
     private static final System.Logger CRITICAL = System.getLogger("io.tamada.ha.critical");
 
+    /// The exit code of a shutdown that has left WAL unarchived.
+    private static final int WAL_LEFT = 6;
+
     private static final Duration RELOAD_WAIT = Duration.ofSeconds(1);
 
     private final ConfigurationReader reader;
@@ -52,6 +55,9 @@ final class RunningNode implements HostProgram {
     private final AtomicBoolean reloadWanted = new AtomicBoolean();
     private final AtomicBoolean stopping = new AtomicBoolean();
     private volatile @Nullable RestServer rest;
+
+    /// The manager of the server when a graceful shutdown began.
+    private volatile @Nullable PostgresManager stopped;
 
     /// Combines the components of a member.
     ///
@@ -125,7 +131,26 @@ final class RunningNode implements HostProgram {
     /// Synchronized, so that a reload does not reopen anything.
     private synchronized void end(int code, List<AutoCloseable> parts) {
         closeAll(parts);
-        ended.complete(code);
+        ended.complete(code == 0 && !hasArchivedAll() ? WAL_LEFT : code);
+    }
+
+    private boolean hasArchivedAll() {
+        try {
+            PostgresManager manager = stopped;
+            String problem = manager == null ? null : manager.finishArchiving();
+            if (problem != null) {
+                LOG.log(
+                        System.Logger.Level.ERROR,
+                        "The archive has a hole until this member is started again: " + problem);
+            }
+            return problem == null;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (RuntimeException e) {
+            LOG.log(System.Logger.Level.ERROR, "Could not archive the remaining WAL", e);
+            return false;
+        }
     }
 
     static void closeAll(List<AutoCloseable> parts) {
@@ -141,6 +166,7 @@ final class RunningNode implements HostProgram {
     /// Starts a graceful shutdown.
     void stop() {
         if (!ended.isDone() && stopping.compareAndSet(false, true)) {
+            stopped = configs.server().manager();
             host.stopping();
             agent.stop();
         }
@@ -285,6 +311,10 @@ final class RunningNode implements HostProgram {
         PostgresManager manager = configs.server().manager();
         Map<String, Object> all =
                 new HashMap<>(manager == null ? Map.of() : manager.observations());
+        String checking = postgres.checking();
+        if (checking != null) {
+            all.put("upgrade_check", checking);
+        }
         // A member votes in an embedded DCS if it has an address of its own there.
         all.put(
                 "dcs_voter",

@@ -10,6 +10,7 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
@@ -35,6 +36,7 @@ import io.tamada.pg.config.ReplicationSource;
 import io.tamada.pg.config.ServerSettings;
 import io.tamada.pg.config.SynchronousNames;
 import io.tamada.pg.health.HealthWatch;
+import io.tamada.pg.health.IdleSlots;
 import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.health.PositionProbe;
 import io.tamada.pg.health.ServerReadBack;
@@ -110,6 +112,7 @@ public final class PostgresManager implements PostgresControl {
     private final PositionProbe positions = new PositionProbe();
     private final HealthWatch health;
     private final ServerReadBack readBack;
+    private final IdleSlots idleSlots = new IdleSlots();
     private final PublishedAddress address = new PublishedAddress();
     private final PromotionCheckpoint checkpoint;
     private final Configuration configuration;
@@ -128,6 +131,7 @@ public final class PostgresManager implements PostgresControl {
     private volatile PostgresInstance instance;
     private volatile ServerSettings local;
 
+    private volatile boolean isPrimary;
     private volatile DataFacts dataFacts = DataFacts.NONE;
     private volatile @Nullable Long detachedSinceNanos;
 
@@ -183,7 +187,7 @@ public final class PostgresManager implements PostgresControl {
         source = new ReplicationSource(configuration, memory, callbacks);
         synchronousNames = new SynchronousNames(background, configuration, memory, callbacks);
         readBack = new ServerReadBack(background, configuration::editedFiles);
-        slots = new ReplicationSlots();
+        slots = new ReplicationSlots(background);
         divergence = new DivergenceCheck(memory);
         delivery = new Delivery(background, configuration::releaseWal);
         archive = new ArchiveCheck(background);
@@ -321,6 +325,14 @@ public final class PostgresManager implements PostgresControl {
         return settings.server().connUrl(address.of(instance, settings.server()));
     }
 
+    /// Archives the WAL that this member wrote as a primary and has not delivered yet. Call it
+    /// after the engine has stopped; it also works after [#close].
+    ///
+    /// @return why some WAL is not archived; null if all is
+    public @Nullable String finishArchiving() throws InterruptedException {
+        return delivery.finish(instance);
+    }
+
     /// Opens a superuser connection to the running server, for work outside the HA engine.
     ///
     /// @param timeout how long to wait for each response
@@ -360,9 +372,25 @@ public final class PostgresManager implements PostgresControl {
         health.update(seen);
         standbys.update(seen, memory.ordered.cluster());
         readBack.update(now, seen);
+        isPrimary = seen instanceof LocalPostgres.Primary;
+        idleSlots.update(
+                seen,
+                this::isDeclared,
+                () -> now.data.walDirectory().toFile().getUsableSpace(),
+                time.nanos());
         delivery.update(now, seen);
         archive.update(now, seen, dataFacts.history(), memory.ordered.cluster());
         return seen;
+    }
+
+    /// Without `use_slots` every slot is the operator's. A physical slot that no member or setting
+    /// needs is dropped.
+    private boolean isDeclared(String name, SlotFacts slot) {
+        ClusterSettings cluster = memory.ordered.cluster();
+        return !cluster.useSlots()
+                || !slot.logical()
+                || cluster.permanentSlots().containsKey(name)
+                || cluster.ignoreSlots().stream().anyMatch(ignored -> ignored.matches(name, slot));
     }
 
     /// Includes the identifiers found at startup, because the member key may still contain them.
@@ -454,6 +482,7 @@ public final class PostgresManager implements PostgresControl {
                         memory.taskProblems.current(),
                         checkpoint.problems(),
                         readBack.problems(),
+                        idleSlots.problems(),
                         background.problems(),
                         delivery.problems(),
                         archive.problems(),
@@ -466,7 +495,7 @@ public final class PostgresManager implements PostgresControl {
     /// Returns what the periodic checks of the running server have seen, for
     /// `HostProgram.observations`.
     public Map<String, Object> observations() {
-        return readBack.observations();
+        return readBack.observations(isPrimary && !look.hasAsynchronousDefaults());
     }
 
     /// Both Patroni and Tamada leave a base configuration file and a copy of the dynamic

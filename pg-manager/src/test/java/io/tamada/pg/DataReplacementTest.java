@@ -64,7 +64,7 @@ class DataReplacementTest {
         file("volume/data/PG_VERSION");
         file("volume/data/base/1/1259");
         assertThat(DataReplacement.obstacle(site()))
-                .contains("no global/pg_control", "tamadactl reinit test one");
+                .contains("no global/pg_control", "not changed");
         file("volume/data/global/pg_control.old");
         assertThat(DataReplacement.obstacle(site())).contains("pg_upgrade --link");
     }

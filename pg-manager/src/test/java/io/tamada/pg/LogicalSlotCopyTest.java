@@ -10,10 +10,13 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -125,6 +128,41 @@ class LogicalSlotCopyTest extends ServerFixture {
                         false,
                         true);
         assertThat(standby.apply(new PostgresOrder.SyncSlots(plan))).isEqualTo(OrderResult.DONE);
-        assertThat(slots()).isEmpty();
+        TestServer.awaitTrue("the copy is dropped", () -> slots().isEmpty());
+    }
+
+    @Test
+    void allCopiesAdvanceEvenIfTheDeadlineHasPassed() throws InterruptedException {
+        leader.sql("SELECT pg_drop_replication_slot('events')");
+        List<String> names = IntStream.range(0, 6).mapToObj(i -> "slot" + i).toList();
+        names.forEach(name -> leader.sql(CREATE.replace("events", name)));
+        standby.succeed(new PostgresTask.CopyLogicalSlots(leader.upstream(), Set.copyOf(names)));
+        leader.sql("SELECT txid_current()");
+        Lsn now = Lsn.parse(leader.sql("SELECT pg_current_wal_flush_lsn()"));
+        standby.await("replay", _ -> !standby.standby().replayed().isBefore(now));
+        SlotPlan.Wanted wanted =
+                new SlotPlan.Wanted(
+                        new SlotDefinition.Logical("postgres", "test_decoding", null), now, false);
+        SlotPlan plan =
+                new SlotPlan(
+                        names.stream().collect(Collectors.toMap(name -> name, _ -> wanted)),
+                        List.of(),
+                        false,
+                        true);
+
+        assertThat(
+                        standby.manager.apply(
+                                new PostgresOrder.SyncSlots(plan),
+                                standby.soon().within(Duration.ZERO)))
+                .isEqualTo(OrderResult.DONE);
+
+        TestServer.awaitTrue(
+                "all copies have advanced",
+                () ->
+                        standby.sql(
+                                        "SELECT count(*) FROM pg_replication_slots WHERE confirmed_flush_lsn >= '"
+                                                + now
+                                                + "'")
+                                .equals("6"));
     }
 }

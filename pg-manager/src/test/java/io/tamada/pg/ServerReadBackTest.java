@@ -144,7 +144,7 @@ class ServerReadBackTest extends ServerFixture {
                     time.advance(Duration.ofMinutes(1));
                     readBack.update(instance, seen);
                     return List.of(scopes)
-                            .equals(readBack.observations().get("asynchronous_commit"));
+                            .equals(readBack.observations(false).get("asynchronous_commit"));
                 });
     }
 
@@ -239,13 +239,44 @@ class ServerReadBackTest extends ServerFixture {
     }
 
     @Test
+    void aRefusedLoginIsNotRepeatedWithEveryCheck() throws IOException {
+        TestServer primary = server("one");
+        TestServer standby = server("two");
+        primary.bootstrap(standby);
+        primary.sql("ALTER ROLE repl PASSWORD 'another'");
+        PostgresInstance instance = standby.site();
+        long end = time.nanos() + Duration.ofSeconds(90).toNanos();
+        standby.await(
+                "90 s",
+                seen -> {
+                    time.advance(Duration.ofSeconds(2));
+                    readBack.update(instance, seen);
+                    return time.nanos() > end && !readBack.problems().isEmpty();
+                });
+
+        assertThat(Files.readAllLines(primary.site().serverLog()))
+                .filteredOn(line -> line.contains("password authentication failed"))
+                .hasSizeBetween(1, 3);
+        instance.sql.close();
+    }
+
+    @Test
+    void aNewPrimaryKnowsAtOnceWhetherCommitsAreSynchronous() {
+        TestServer server = server("one");
+        server.bootstrap();
+        var _ = server.primary();
+
+        assertThat(server.manager.observations()).containsEntry("asynchronous_commit", List.of());
+    }
+
+    @Test
     void aCheckThatCannotRunIsNotTakenForAGoodResult() {
         TestServer server = server("one");
         server.bootstrap();
         server.sql("ALTER FUNCTION pg_size_bytes RENAME TO hidden");
         PostgresInstance instance = server.site();
         assertThat(await(server, instance, "check_failed")).contains("slot_retains_wal");
-        assertThat(readBack.observations().toString())
+        assertThat(readBack.observations(false).toString())
                 .contains("archiving_failed")
                 .doesNotContain("slot_retains_wal");
         instance.sql.close();

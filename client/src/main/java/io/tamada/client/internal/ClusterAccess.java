@@ -55,10 +55,10 @@ public record ClusterAccess(
                         dcs.name(),
                         group.view(),
                         group.settings(),
-                        true,
+                        group.fromDcs(),
                         (members, path) ->
                                 MemberFacts.concurrently(members, member -> report(member, path))),
-                dcs.voters());
+                group.fromDcs() ? dcs.voters() : null);
     }
 
     private MemberReport report(MemberStatus member, String path) {

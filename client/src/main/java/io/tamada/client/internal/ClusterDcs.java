@@ -71,6 +71,14 @@ public final class ClusterDcs implements AutoCloseable {
         return name;
     }
 
+    String section() {
+        return settings.storeSection(providers.sections());
+    }
+
+    ClientSettings settings() {
+        return settings;
+    }
+
     InputNames inputNames() {
         return settings.names();
     }
@@ -156,10 +164,15 @@ public final class ClusterDcs implements AutoCloseable {
                         "Could not read the DCS: " + each.text(), new IOException(problem));
             }
         }
+        String text =
+                store.problems().stream()
+                        .findFirst()
+                        .map(Problem::text)
+                        .orElse(
+                                "%s. Check that it is running, and check its address in %s"
+                                        .formatted(problem, inputNames().dcsAddress()));
         return new ClientException.Unavailable(
-                "Could not read the DCS: %s. Check that it is running, and check its address in %s"
-                        .formatted(problem, inputNames().dcsAddress()),
-                new IOException(problem));
+                "Could not read the DCS: " + text, new IOException(problem));
     }
 
     /// Subscribes to change notifications for the addressed group.
@@ -245,7 +258,7 @@ public final class ClusterDcs implements AutoCloseable {
     }
 
     private DistributedConfigStore open(@Nullable Integer number) {
-        String section = settings.storeSection(providers.sections());
+        String section = section();
         try {
             return providers
                     .forSection(section)

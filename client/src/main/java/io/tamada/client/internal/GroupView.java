@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 /// The state of one cluster, or of one Citus group, as read from the DCS.
 ///
 /// @param group null without Citus
-public record GroupView(@Nullable Integer group, ClusterView view, ClusterSettings settings) {
+/// @param fromDcs false if the agents have reported it, because the DCS is down
+public record GroupView(
+        @Nullable Integer group, ClusterView view, ClusterSettings settings, boolean fromDcs) {
 
     static GroupView of(@Nullable Integer group, ClusterView view) {
         ConfigDocument config =
                 view.config() == null ? ConfigDocument.EMPTY : view.config().value();
-        return new GroupView(group, view, ClusterSettings.of(config));
+        return new GroupView(group, view, ClusterSettings.of(config), true);
     }
 
     /// Whether the DCS has any trace of the cluster or group.

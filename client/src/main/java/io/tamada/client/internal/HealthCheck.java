@@ -1,5 +1,6 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.ClientException;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.dcs.health.ClusterHealth;
@@ -7,6 +8,7 @@ import io.tamada.dcs.health.FailoverOutlook;
 import io.tamada.dcs.health.HealthReasons;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
@@ -51,10 +53,19 @@ public record HealthCheck(
     ///
     /// @throws InvalidRequest if the cluster does not exist
     public static List<Report> run(ClusterAccess access) {
+        return run(access, new ClusterReading(access.dcs().readAll(), null));
+    }
+
+    /// The same for a state that has been read.
+    public static List<Report> run(ClusterAccess access, ClusterReading reading) {
+        if (reading.outage() != null) {
+            return List.of(withoutDcs(access, reading.groups().getFirst(), reading.outage()));
+        }
+
         ClusterDcs dcs = access.dcs();
         Duration latency = dcs.readLatency();
         List<Report> found = new ArrayList<>();
-        for (GroupView view : dcs.readAll()) {
+        for (GroupView view : reading.groups()) {
             if (!view.exists()) {
                 throw new InvalidRequest(
                         "Cluster '%s' does not exist in the DCS; check the cluster name and the namespace"
@@ -73,6 +84,14 @@ public record HealthCheck(
             found.add(new Report(view.group(), health, verdicts));
         }
         return found;
+    }
+
+    private static Report withoutDcs(ClusterAccess access, GroupView view, ClientException outage) {
+        ClusterHealth health = access.health(view);
+        List<Verdict> verdicts = new ArrayList<>();
+        verdicts.add(Verdict.problem("store", Errors.text(outage), ""));
+        health.reasons().forEach(reason -> verdicts.add(verdict(reason)));
+        return new Report(view.group(), health, verdicts);
     }
 
     private static List<MemberStatus> reachable(GroupView view, ClusterHealth health) {

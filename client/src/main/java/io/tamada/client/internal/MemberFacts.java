@@ -6,6 +6,7 @@ import io.tamada.dcs.JsonException;
 import io.tamada.dcs.Timestamps;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.TimeSource;
@@ -43,7 +44,8 @@ public record MemberFacts(
         return concurrently(members, member -> of(member, api, time));
     }
 
-    static <T> List<T> concurrently(List<MemberStatus> members, Function<MemberStatus, T> request) {
+    public static <T> List<T> concurrently(
+            List<MemberStatus> members, Function<MemberStatus, T> request) {
         try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<T>> asked =
                     members.stream().map(m -> all.submit(() -> request.apply(m))).toList();
@@ -151,6 +153,12 @@ public record MemberFacts(
 
     /// The running long task with its progress; null for none.
     public @Nullable String work() {
+        if (task() == null
+                && ConfigDocument.of(document).at("tamada", MemberReport.OBSERVED, "upgrade_check")
+                        instanceof String step) {
+            return step;
+        }
+
         String detail = own("task_detail");
         return task() == null || detail == null ? task() : task() + ", " + detail;
     }

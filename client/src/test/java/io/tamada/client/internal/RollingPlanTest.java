@@ -48,7 +48,7 @@ class RollingPlanTest {
         members.forEach(view::member);
         ClusterSettings settings =
                 ClusterSettings.of(ConfigDocument.of(Map.of("synchronous_mode", synchronous)));
-        return new RollingPlan(new GroupView(null, view.build(), settings), needed)
+        return new RollingPlan(new GroupView(null, view.build(), settings, true), needed)
                 .steps().stream()
                         .map(step -> step.action() + " " + step.member())
                         .collect(Collectors.joining(", "));

@@ -2,6 +2,8 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
 import io.tamada.client.Verdict;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.ClusterReading;
 import io.tamada.client.internal.HealthCheck;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.Footer;
@@ -47,7 +49,9 @@ final class DoctorCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        List<HealthCheck.Report> reports = HealthCheck.run(ctl.access(ctl.open(cluster, group)));
+        ClusterDcs target = ctl.open(cluster, group);
+        ClusterReading reading = ctl.read(target, !json);
+        List<HealthCheck.Report> reports = HealthCheck.run(ctl.access(target), reading);
         List<Verdict> checks =
                 reports.stream().flatMap(report -> report.checks().stream()).toList();
         checks.forEach(v -> worst = v.level().compareTo(worst) > 0 ? v.level() : worst);

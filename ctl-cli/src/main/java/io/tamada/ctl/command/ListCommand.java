@@ -3,6 +3,7 @@ package io.tamada.ctl.command;
 import io.tamada.client.ClientException;
 import io.tamada.client.Outcome;
 import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.ClusterReading;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.MemberTable;
@@ -97,11 +98,13 @@ final class ListCommand extends CtlCommand {
         }
         for (String name : names) {
             try (ClusterDcs cluster = ctl.open(name, group)) {
-                MemberTable table = MemberTable.of(cluster, cluster.readAll(), ctl.host().zone());
+                ClusterReading reading = ctl.read(cluster, footer);
+                MemberTable table = MemberTable.of(cluster, reading.groups(), ctl.host().zone());
                 ctl.console().print(text.apply(table));
                 if (footer) {
                     ctl.console().print(footer(ctl, cluster, table));
                 }
+                reading.requireDcs();
             }
         }
     }

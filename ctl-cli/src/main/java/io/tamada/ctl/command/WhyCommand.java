@@ -2,6 +2,7 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
 import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.ClusterReading;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.journal.ClusterJournal;
 import io.tamada.ctl.Ctl;
@@ -72,21 +73,27 @@ final class WhyCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         Instant from = listFrom();
-        List<ClusterJournal> journals = read();
+        ClusterDcs target = ctl.open(cluster, group);
+        ClusterReading reading = ctl.read(target, true);
+        List<ClusterJournal> journals = journals(target, reading);
         for (ClusterJournal journal : journals) {
             if (journals.size() > 1) {
                 console().line("Citus group: " + journal.view().group());
             }
+            WhyText text =
+                    new WhyText(
+                            journal, ctl.access(target).health(journal.view()), ctl.host().zone());
             if (from == null) {
-                summarize(journal);
+                summarize(text);
             } else {
-                list(journal, from);
+                list(text, from);
             }
         }
         int entries = journals.stream().mapToInt(j -> j.records().size()).sum();
         if (from == null && entries > 0) {
             console().line("\nUse --all to list all journal entries (%d)".formatted(entries));
         }
+        reading.requireDcs();
         return journals.stream().allMatch(ClusterJournal::complete)
                 ? Outcome.DONE
                 : Outcome.REFUSED;
@@ -104,10 +111,9 @@ final class WhyCommand extends CtlCommand {
         return seen ? now.minus(Duration.ofHours(1)) : null;
     }
 
-    private List<ClusterJournal> read() {
-        ClusterDcs target = ctl.open(cluster, group);
+    private List<ClusterJournal> journals(ClusterDcs target, ClusterReading reading) {
         List<ClusterJournal> journals = new ArrayList<>();
-        for (GroupView view : target.readAll()) {
+        for (GroupView view : reading.groups()) {
             List<MemberStatus> chosen =
                     view.members().stream()
                             .filter(m -> member == null || m.name().value().equals(member))
@@ -125,19 +131,16 @@ final class WhyCommand extends CtlCommand {
         return journals;
     }
 
-    private void summarize(ClusterJournal journal) {
-        WhyText text = new WhyText(journal, ctl.host().zone());
+    private void summarize(WhyText text) {
         List<String> lines =
-                member == null ? text.cluster() : text.member(journal.members().getFirst());
+                member == null ? text.cluster() : text.member(text.journal().members().getFirst());
         lines.forEach(console()::line);
     }
 
-    private void list(ClusterJournal journal, Instant from) {
+    private void list(WhyText text, Instant from) {
+        ClusterJournal journal = text.journal();
         ZoneId zone = ctl.host().zone();
-        List<String> head =
-                member == null
-                        ? new WhyText(journal, zone).answer()
-                        : Footer.alarms(journal.members());
+        List<String> head = member == null ? text.answer() : Footer.alarms(journal.members());
         head.forEach(console()::line);
         if (journal.records().isEmpty() && journal.complete()) {
             console().line("The journal is empty");

@@ -39,9 +39,12 @@ public final class Footer {
         List<String> lines = new ArrayList<>(List.of("Health: " + verdict(health)));
         health.reasons().stream()
                 .filter(reason -> !reason.alarm().is(HealthReasons.PAUSED))
-                .forEach(reason ->
-                        lines.add("ALARM, " + reason.about() + ": " + reason.alarm().text()));
+                .forEach(reason -> lines.add(line(reason)));
         return lines;
+    }
+
+    static String line(ClusterHealth.Reason reason) {
+        return "ALARM, " + reason.about() + ": " + reason.alarm().text();
     }
 
     /// @param last gives the last lines of a group

@@ -210,7 +210,10 @@ public record MemberTable(
             }
             Lsn leader = view.view().status().optime();
             return new Positions(
-                    text(received), lag(leader, received), text(replayed), lag(leader, replayed));
+                    text(received),
+                    view.fromDcs() ? lag(leader, received) : "",
+                    text(replayed),
+                    view.fromDcs() ? lag(leader, replayed) : "");
         }
 
         private static Object text(@Nullable Lsn lsn) {

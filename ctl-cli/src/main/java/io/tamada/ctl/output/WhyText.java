@@ -3,22 +3,28 @@ package io.tamada.ctl.output;
 import io.tamada.client.internal.journal.ClusterJournal;
 import io.tamada.client.internal.journal.JournalRecord;
 import io.tamada.client.internal.journal.JournalSummary;
+import io.tamada.dcs.health.ClusterHealth;
+import io.tamada.dcs.health.HealthReasons;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /// The one-screen output of `why`.
-public record WhyText(ClusterJournal journal, ZoneId zone) {
+public record WhyText(ClusterJournal journal, ClusterHealth health, ZoneId zone) {
 
     /// These limits keep the output within 24 lines for three members.
     private static final int REASONS_MAX = 2;
 
+    private static final int ALARMS_MAX = 3;
     private static final int MEMBER_DECISIONS_MAX = 6;
 
-    /// The leader, the last attempt to change it if that was abandoned, and one line for each
-    /// unhealthy member.
+    /// The leader, the last attempt to change it if that was abandoned, and the verdict.
     public List<String> answer() {
         JournalSummary summary = JournalSummary.of(journal);
         MemberName leader = journal.view().leaderName();
@@ -35,14 +41,12 @@ public record WhyText(ClusterJournal journal, ZoneId zone) {
                                     TimeText.seconds(abandoned.at(), zone),
                                     firstLine(abandoned.decision())));
         }
-        List<String> problems = problems();
-        lines.addAll(
-                problems.isEmpty() && leader != null
-                        ? List.of("All registered members are healthy")
-                        : problems);
-        if (journal.view().settings().paused()) {
-            lines.add("Maintenance mode: on");
-        }
+        lines.add(
+                "Health: "
+                        + health.summary()
+                        + (journal.view().settings().paused() ? ". Maintenance mode: on" : ""));
+        lines.addAll(reasons(_ -> true).stream().limit(ALARMS_MAX).toList());
+
         return lines;
     }
 
@@ -63,7 +67,7 @@ public record WhyText(ClusterJournal journal, ZoneId zone) {
 
     /// The health and the latest decisions of one member.
     public List<String> member(MemberStatus member) {
-        List<String> lines = problems();
+        List<String> lines = reasons(reason -> member.name().value().equals(reason.member()));
         if (lines.isEmpty()) {
             lines.add(member.name() + " is healthy");
         }
@@ -75,15 +79,17 @@ public record WhyText(ClusterJournal journal, ZoneId zone) {
         return lines;
     }
 
-    private List<String> problems() {
-        List<String> lines = new ArrayList<>(Footer.alarms(journal.members()));
-        for (MemberStatus member : journal.members()) {
-            String problem = journal.problem(member);
-            if (member.alarm() == null && problem != null) {
-                lines.add(member.name() + " is not healthy: " + problem);
+    /// The first reason about each member and about the cluster; `list` has all.
+    private List<String> reasons(Predicate<ClusterHealth.Reason> wanted) {
+        Map<String, String> first = new LinkedHashMap<>();
+        // What a member raises itself is usually the cause of the rest.
+        for (ClusterHealth.Reason reason :
+                health.reasons().stream().sorted(Comparator.comparing(r -> !r.raised())).toList()) {
+            if (wanted.test(reason) && !reason.alarm().is(HealthReasons.PAUSED)) {
+                first.putIfAbsent(reason.about(), Footer.line(reason));
             }
         }
-        return lines;
+        return new ArrayList<>(first.values());
     }
 
     private void section(

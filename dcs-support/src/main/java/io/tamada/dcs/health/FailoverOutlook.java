@@ -85,6 +85,12 @@ public record FailoverOutlook(
         if (obstacle.isEmpty() && eligible.isEmpty()) {
             obstacle = objections.isEmpty() ? "there is no standby" : sentences(objections);
         }
+        if (eligible.keySet().removeIf(name -> facts.report(MemberName.of(name)).failsAtDcs())
+                && eligible.isEmpty()
+                && obstacle.isEmpty()) {
+            obstacle = "no candidate can write to the DCS";
+        }
+
         Claim dcs = Claim.dcsSurvives(facts, voters);
         if (obstacle.isEmpty() && voters != null && !dcs.isProven()) {
             obstacle = dcs.observation();

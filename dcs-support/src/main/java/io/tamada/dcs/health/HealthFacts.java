@@ -91,7 +91,12 @@ public record HealthFacts(
                 reports.put(behind.get(i).name(), fresh.get(i));
             }
         }
-        return new HealthFacts(cluster, view, settings, dcsReachable, reports);
+        // A DCS that only the caller can use is of no use to the cluster.
+        List<MemberReport> responding =
+                reports.values().stream().filter(report -> report.problem() == null).toList();
+        boolean usable =
+                responding.isEmpty() || responding.stream().anyMatch(MemberReport::reachesDcs);
+        return new HealthFacts(cluster, view, settings, dcsReachable && usable, reports);
     }
 
     /// Measures a member against all WAL of the leader, whether or not it holds commits.

@@ -37,6 +37,9 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     /// The field with the names of members that this one has seen leave, while they have slots.
     public static final String ABSENT = "absent_members";
 
+    /// The field that is present while the member's requests to the DCS fail.
+    public static final String DCS_FAILS = "dcs_unreachable";
+
     /// The field with the evidence for the verdict.
     public static final String OBSERVED = "observed";
 
@@ -119,6 +122,16 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
         return Alarm.parse(
                 own().get("alarms"),
                 own().get(MemberStatus.ALARM) instanceof String text ? text : null);
+    }
+
+    /// Whether the member has said that it could not take the leader key now.
+    boolean failsAtDcs() {
+        return own().containsKey(DCS_FAILS)
+                || alarms().stream().anyMatch(alarm -> alarm.code().equals("dcs_write_refused"));
+    }
+
+    boolean reachesDcs() {
+        return !own().containsKey(DCS_FAILS);
     }
 
     Stream<MemberName> absentMembers() {

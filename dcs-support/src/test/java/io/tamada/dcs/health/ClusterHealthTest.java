@@ -358,4 +358,17 @@ class ClusterHealthTest {
         primary(A, "'tamada': {'observed': {'dcs_voter': false}}");
         expect(State.DEGRADED, "cluster dcs_voter_lost");
     }
+
+    @Test
+    void noFailoverIsPromisedToMembersThatCannotUseTheDcs() {
+        standby(B, END, STREAMING + ", 'tamada': {'dcs_unreachable': true}");
+        assertThat(ClusterHealth.of(facts()).failover().candidates()).containsExactly("c");
+
+        standby(C, END, STREAMING + ", 'tamada': {'dcs_unreachable': true}");
+        expect(State.DEGRADED, "cluster no_failover_candidate");
+
+        primary(A, "'tamada': {'dcs_unreachable': true}");
+        assertThat(expect(State.DEGRADED, "cluster dcs_unreachable").failover().isPossible())
+                .isFalse();
+    }
 }

@@ -69,7 +69,19 @@ class HostFaultSweepTest {
     void aStartAfterACrash() throws Exception {
         sweep(
                 "",
-                cluster::awaitPrimary,
+                () -> {
+                    // An agent that has seen five crashes in a row hands over.
+                    Member primary = cluster.awaitPrimary();
+                    if (rows % 4 == 3) {
+                        primary.killAgent();
+                        primary.start();
+                        Eventually.await(
+                                "the agent leads",
+                                Cluster.TIMEOUT,
+                                () -> primary.rest().status("/primary") == 200);
+                    }
+                    return primary;
+                },
                 primary -> {
                     String before = primary.startTime();
                     primary.killPostmaster();

@@ -89,7 +89,10 @@ final class Alarms {
             Instant now = seen.wall().truncatedTo(ChronoUnit.SECONDS);
             Instant began = before.getOrDefault(problem.code(), now);
             since.put(problem.code(), began);
-            alarms.add(problem.since(began));
+            alarms.add(
+                    problem.code()
+                            .problem(Abridged.text(problem.message()), problem.remedy())
+                            .since(began));
         }
         String text = text(alarms);
         if (text != null) {

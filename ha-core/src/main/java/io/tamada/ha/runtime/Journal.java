@@ -3,6 +3,8 @@ package io.tamada.ha.runtime;
 import io.tamada.ha.JournalEntry;
 import io.tamada.ha.JournalSink;
 import io.tamada.ha.RecordedDecision;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
@@ -14,6 +16,8 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The in-memory journal of recent observations, decisions and outcomes. The newest entries also
@@ -27,9 +31,11 @@ final class Journal {
     private static final int MOST = 1000;
     private static final int MOST_RECORDED = 100;
 
-    /// Each recorded decision keeps the dynamic configuration that it saw, so a large configuration
-    /// reduces their number.
-    private static final long RECORDED_CONFIG_BYTES = 2 << 20;
+    /// Each recorded decision keeps the configuration, the slots and the timelines that it saw, so
+    /// a large cluster reduces their number. This also bounds the response that lists them.
+    private static final long RECORDED_BYTES = 2 << 20;
+
+    private static final long ITEM_BYTES = 200;
 
     private final Deque<JournalEntry> entries = new ArrayDeque<>();
     private final Deque<RecordedDecision> recorded = new ArrayDeque<>();
@@ -83,14 +89,14 @@ final class Journal {
                         seen.wall(),
                         JournalText.seen(seen),
                         rule.label(),
-                        step.says(),
-                        step.because(),
-                        outcome,
+                        Abridged.text(step.says()),
+                        reasons(step),
+                        Abridged.text(outcome),
                         1);
         add(entries, entry, MOST);
         last = entry;
         RecordedDecision decision = new RecordedDecision(entry, seen);
-        long fitting = RECORDED_CONFIG_BYTES / heapBytes(seen.settings().document().root());
+        long fitting = RECORDED_BYTES / heapBytes(seen);
         add(recorded, decision, Math.clamp(fitting, 1, MOST_RECORDED));
         try {
             sink.note(decision);
@@ -102,7 +108,11 @@ final class Journal {
     private static boolean isSame(JournalEntry before, Step step) {
         return step.decision() instanceof Decision.Hold
                 && before.rule().equals(step.decision().rule().label())
-                && before.because().equals(step.because());
+                && before.because().equals(reasons(step));
+    }
+
+    private static List<String> reasons(Step step) {
+        return step.because().stream().map(Abridged::text).toList();
     }
 
     private static JournalEntry again(JournalEntry before, Step step, String outcome) {
@@ -111,9 +121,9 @@ final class Journal {
                 before.at(),
                 before.seen(),
                 before.rule(),
-                step.says(),
+                Abridged.text(step.says()),
                 before.because(),
-                outcome,
+                Abridged.text(outcome),
                 before.times() + 1);
     }
 
@@ -122,6 +132,19 @@ final class Journal {
         while (all.size() > most) {
             all.removeFirst();
         }
+    }
+
+    private static long heapBytes(Observation seen) {
+        LocalPostgres.Server server = seen.postgres().running();
+        ClusterView view = seen.viewOrEmpty();
+        long items =
+                (server == null ? 0 : server.slots().size())
+                        + view.status().slots().size()
+                        + Stream.of(view.history(), seen.data().history())
+                                .filter(Objects::nonNull)
+                                .mapToLong(history -> history.switches().size())
+                                .sum();
+        return heapBytes(seen.settings().document().root()) + items * ITEM_BYTES;
     }
 
     /// Estimates the size of a parsed JSON value.

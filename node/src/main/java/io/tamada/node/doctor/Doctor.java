@@ -20,6 +20,7 @@ public final class Doctor {
                     new ReplicationCheck(),
                     new ServerCheck(),
                     new MembersCheck(),
+                    new VerdictCheck(),
                     new FencingCheck(),
                     new ResourceCheck());
 

@@ -1,8 +1,10 @@
 package io.tamada.node.doctor;
 
+import io.tamada.dcs.AccessDenial;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.HaTimings;
+import io.tamada.ha.model.Problem;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,6 +12,8 @@ import java.util.List;
 final class StoreCheck implements Check {
 
     private static final String NAME = "store";
+    private static final String CONSEQUENCE =
+            "without the DCS no member can become the leader, and a leader demotes itself when its lease expires";
 
     /// A lease renewal takes several sequential requests, and each may be retried. A request that
     /// takes this fraction of the ttl leaves no time for that.
@@ -50,12 +54,35 @@ final class StoreCheck implements Check {
         return found;
     }
 
-    private static void unreachable(
-            DiagnosticContext context, String problem, List<Diagnosis> found) {
-        if (context.storeIsEmbedded()) {
-            // The members run the embedded DCS, so it is unreachable until they start.
+    private void unreachable(DiagnosticContext context, String problem, List<Diagnosis> found) {
+        // The members run an embedded DCS, so it is down until a majority of them has started.
+        boolean expected = context.storeIsEmbedded() && !context.hasData();
+        String section = context.named(context.local().storeSection()) + ": ";
+        for (Problem cause : probe.causes()) {
+            found.add(
+                    expected && !cause.code().equals(AccessDenial.CODE)
+                            ? Diagnosis.warning(
+                                    NAME,
+                                    section + cause.message(),
+                                    "this is normal while a new cluster is being started",
+                                    "start the other members")
+                            : Diagnosis.problem(
+                                    NAME, section + cause.message(), CONSEQUENCE, cause.remedy()));
+        }
+        if (expected || !probe.causes().isEmpty()) {
             return;
         }
+
+        if (context.storeIsEmbedded()) {
+            found.add(
+                    Diagnosis.warning(
+                            NAME,
+                            section + "the embedded DCS does not respond: " + problem,
+                            CONSEQUENCE,
+                            "start the agents of a majority of the voters, and check that they reach each other"));
+            return;
+        }
+
         found.add(
                 Diagnosis.problem(
                         NAME,
@@ -64,7 +91,7 @@ final class StoreCheck implements Check {
                                 + context.cluster().timings().retryTimeout().toSeconds()
                                 + " s): "
                                 + problem,
-                        "without the DCS no member can become the leader, and a leader demotes itself when its lease expires",
+                        CONSEQUENCE,
                         "check that the DCS is running and reachable from this host (firewall, DNS, TLS, credentials)"));
     }
 

@@ -6,15 +6,18 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.HaTimings;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
+import java.util.List;
 
 /// The result of reading the DCS.
 ///
 /// @param result the last response
 /// @param latency the slower of the two reads after the first, which also connects; zero without a
 ///   response
-record StoreProbe(ReadResult result, Duration latency) {
+/// @param causes why a read has failed, if the backend can tell
+record StoreProbe(ReadResult result, Duration latency, List<Problem> causes) {
 
     private static final int READS = 2;
 
@@ -35,7 +38,7 @@ record StoreProbe(ReadResult result, Duration latency) {
                                 context.time()))) {
             return timedReads(store, context, timings.retryTimeout());
         } catch (IllegalArgumentException e) {
-            return new StoreProbe(new ReadResult.Unknown(Errors.text(e)), Duration.ZERO);
+            return new StoreProbe(new ReadResult.Unknown(Errors.text(e)), Duration.ZERO, List.of());
         }
     }
 
@@ -49,6 +52,6 @@ record StoreProbe(ReadResult result, Duration latency) {
             result = store.read(Deadline.after(context.time(), timeout));
             longest = Math.max(longest, context.time().nanos() - before);
         }
-        return new StoreProbe(result, Duration.ofNanos(longest));
+        return new StoreProbe(result, Duration.ofNanos(longest), store.problems());
     }
 }

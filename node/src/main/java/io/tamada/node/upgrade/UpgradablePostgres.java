@@ -163,6 +163,11 @@ public final class UpgradablePostgres extends RelayedPostgres implements Upgrade
                         : leader.connUrl());
     }
 
+    /// Returns the step of the check in progress; null for none.
+    public @Nullable String checking() {
+        return disk.checking();
+    }
+
     /// Returns the data with which this member could take over.
     public DataOffer offer(HaStatus status) throws InterruptedException {
         UpgradeRecord record =

@@ -37,7 +37,11 @@ class ExamplesTest {
 
     @ParameterizedTest
     @MethodSource("members")
-    void serversLetInWhoHasToGetIn(Path file) {
+    void serversLetInWhoHasToGetIn(Path sample) throws IOException {
+        Path file =
+                Files.writeString(
+                        folder.resolve("filled.yml"),
+                        Files.readString(sample).replace("#FIXME", "secret"));
         DcsProviders stores = DcsProviders.visibleTo(getClass().getClassLoader());
         LocalConfiguration local = new ConfigurationReader(file, Map.of(), stores).read();
         assertThat(local.findings()).isEmpty();

@@ -1,7 +1,6 @@
 package io.tamada.pg.archive;
 
 import io.tamada.ha.model.Values;
-import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.Binaries;
@@ -110,7 +109,11 @@ public final class ArchiveCommands {
         if (command.isEmpty()) {
             return "there is no archive_command that the agent could run";
         }
-        CommandResult result = runner.run(shell(command, file), instance.settings.startTimeout);
+        CommandResult result =
+                runner.runInSession(
+                        ServerShell.command(
+                                instance, command, String.valueOf(file.getFileName()), file, true),
+                        instance.settings.startTimeout);
         return result.succeeded()
                 ? null
                 : new CommandResult(result.exitCode(), "", "")
@@ -119,7 +122,13 @@ public final class ArchiveCommands {
 
     public boolean restore(String command, String wal) throws InterruptedException {
         return instance.writers
-                .run(shell(command, instance.data.walDirectory().resolve(wal)))
+                .run(
+                        ServerShell.command(
+                                instance,
+                                command,
+                                wal,
+                                instance.data.walDirectory().resolve(wal),
+                                true))
                 .succeeded();
     }
 
@@ -135,7 +144,7 @@ public final class ArchiveCommands {
         Path directory = Files.createTempDirectory("tamada-trial-");
         try {
             Path file = directory.resolve(name);
-            CommandResult result = new CommandRunner().run(shell(command, file), timeout);
+            CommandResult result = fetch(new CommandRunner(), command, name, file, timeout);
             return result.succeeded() && !Files.exists(file)
                     ? new CommandResult(1, "", "")
                     : result;
@@ -144,15 +153,13 @@ public final class ArchiveCommands {
         }
     }
 
-    private Command shell(String command, Path file) {
-        // Relative where PostgreSQL passes it so: commands rarely quote the path.
-        Path root = instance.data.root();
-        String line =
-                fill(
-                        command,
-                        String.valueOf(file.getFileName()),
-                        (file.startsWith(root) ? root.relativize(file) : file).toString());
-        return Command.of("/bin/sh", "-c", line).in(instance.data.root());
+    /// Restores one file for the agent's own use. What the command leaves running would prefetch
+    /// WAL that nobody reads, so it is ended.
+    public CommandResult fetch(
+            CommandRunner runner, String command, String name, Path file, Duration timeout)
+            throws InterruptedException {
+        return runner.runWithoutLeftovers(
+                ServerShell.command(instance, command, name, file, false), timeout);
     }
 
     /// `%p` is the path, `%f` the name, `%r` a WAL file older than any, `%%` a percent sign.

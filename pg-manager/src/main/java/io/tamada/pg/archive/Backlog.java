@@ -3,6 +3,7 @@ package io.tamada.pg.archive;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.config.Configuration;
 import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.PgVersion;
@@ -44,10 +45,12 @@ public final class Backlog {
         return wal.file("tamada.unarchived");
     }
 
-    /// Lists the waiting files if the stopped server was a primary.
+    /// Lists the waiting files if the stopped server was a primary, and this member's.
     public void record() throws IOException, InterruptedException {
         List<String> waiting = wal.waiting();
-        if (waiting.isEmpty() || instance.data.hasBackupLabel()) {
+        if (waiting.isEmpty()
+                || instance.data.hasBackupLabel()
+                || Configuration.isCopyOfAnother(instance)) {
             return;
         }
         ControlData control = instance.control.read(Binaries.QUICK);

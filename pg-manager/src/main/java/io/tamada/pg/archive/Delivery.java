@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// cluster's.
 public final class Delivery implements AutoCloseable {
 
+    private static final System.Logger LOG = System.getLogger(Delivery.class.getName());
     private static final AlarmCode WAITING = AlarmCode.warning("wal_not_archived");
     static final AlarmCode LOST = AlarmCode.warning("archive_incomplete");
 
@@ -57,6 +58,9 @@ public final class Delivery implements AutoCloseable {
     private volatile @Nullable Report report;
     private volatile boolean closed;
 
+    /// The files of lower timelines may be delivered.
+    private volatile int deliverableBelow;
+
     private record Report(List<Problem> problems, Deadline from) {}
 
     /// A task that removes the contents of the WAL directory.
@@ -78,6 +82,13 @@ public final class Delivery implements AutoCloseable {
 
     /// Starts a round if there may be something to do. Returns immediately.
     public void update(PostgresInstance instance, LocalPostgres seen) {
+        Timeline timeline = seen.running() == null ? null : seen.timeline();
+        if (timeline != null
+                && (seen instanceof LocalPostgres.Primary
+                        || deliverableBelow != Integer.MAX_VALUE)) {
+            deliverableBelow = timeline.value();
+        }
+
         SystemId systemId = seen.systemId();
         if (systemId != null
                 && job.isDue()
@@ -266,19 +277,22 @@ public final class Delivery implements AutoCloseable {
     /// Gets the backlog of the stopped server out of the WAL directory: into the archive if that is
     /// quick, and otherwise into the spool. Called within [#excluding].
     ///
-    /// @param mayArchive false if the data may belong to another cluster
+    /// @param ofCluster false if the data may belong to another cluster, whose WAL must not reach
+    ///   this archive
+    /// @param quickTry whether to try the archive before the spool
     /// @return null if the WAL may be removed, otherwise the reason and its remedy
-    public @Nullable String rescue(PostgresInstance instance, boolean mayArchive)
+    public @Nullable String rescue(PostgresInstance instance, boolean ofCluster, boolean quickTry)
             throws InterruptedException {
         Backlog backlog = new Backlog(instance);
         ArchiveCommands commands = new ArchiveCommands(instance);
+        String error = null;
         try {
             backlog.record();
             backlog.dropUnauthorized();
             if (backlog.waiting().isEmpty() || commands.isOff()) {
                 return null;
             }
-            if (mayArchive) {
+            if (ofCluster && quickTry) {
                 var _ =
                         deliver(
                                 commands,
@@ -288,18 +302,118 @@ public final class Delivery implements AutoCloseable {
                                 backlog.wal::markDone,
                                 Deadline.after(time, GRACE)::hasPassed);
             }
-            List<String> left = backlog.waiting();
-            if (!left.isEmpty()) {
-                Spool.of(instance).add(left.stream().map(backlog.wal::file).toList());
-            }
-            for (String name : left) {
-                backlog.wal.markDone(name);
+
+            try {
+                spool(instance, backlog);
+            } catch (IOException e) {
+                if (ofCluster) {
+                    error =
+                            deliver(
+                                    commands,
+                                    instance.runner,
+                                    backlog.wal,
+                                    backlog.waiting(),
+                                    backlog.wal::markDone,
+                                    () -> closed);
+                }
+                if (!backlog.waiting().isEmpty()) {
+                    throw e;
+                }
             }
             backlog.prune();
             return null;
         } catch (IOException e) {
-            return "WAL that is not archived would be lost, and could not be copied to %s (%s): repair archiving, provide that directory, or give the WAL up by deleting the .ready files in %s"
-                    .formatted(Spool.root(instance.data), Errors.text(e), backlog.wal.statuses());
+            return "WAL that is not archived would be lost, and could not be copied to %s (%s): %sprovide that directory, or give the WAL up by deleting the .ready files in %s"
+                    .formatted(
+                            Spool.root(instance.data),
+                            Errors.text(e),
+                            error == null ? "" : "repair archiving (" + error + "), ",
+                            backlog.wal.statuses());
+        }
+    }
+
+    private static void spool(PostgresInstance instance, Backlog backlog)
+            throws IOException, InterruptedException {
+        List<String> left = backlog.waiting();
+        if (!left.isEmpty()) {
+            Spool.of(instance).add(left.stream().map(backlog.wal::file).toList());
+        }
+        for (String name : left) {
+            backlog.wal.markDone(name);
+        }
+    }
+
+    /// The server has shut down for a switchover, and may have left WAL to the agent.
+    public void handedOver() {
+        deliverableBelow = Integer.MAX_VALUE;
+    }
+
+    /// Archives what is left when the agent stops, because this host may never return.
+    ///
+    /// @return why some WAL is not archived; null if all is
+    public @Nullable String finish(PostgresInstance instance) throws InterruptedException {
+        turn.acquire();
+        try {
+            Backlog backlog = new Backlog(instance);
+            if (deliverableBelow == Integer.MAX_VALUE) {
+                backlog.record();
+            }
+            Spool spool =
+                    Files.exists(Spool.root(instance.data)) && instance.data.hasData()
+                            ? Spool.of(instance)
+                            : null;
+            ArchiveCommands commands = new ArchiveCommands(instance);
+            if ((backlog.waiting().isEmpty() && (spool == null || spool.size() == 0))
+                    || commands.isOff()) {
+                return null;
+            }
+
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "Archiving the WAL that is left from before a change of roles");
+            Predicate<String> past = name -> WalQueue.timeline(name) < deliverableBelow;
+            String error = null;
+            List<String> left = new ArrayList<>();
+            if (spool != null) {
+                dropOutdatedHistory(backlog.wal, spool);
+                error =
+                        deliver(
+                                commands,
+                                runner,
+                                spool.queue,
+                                spool.queue.waiting().stream().filter(past).toList(),
+                                spool::remove,
+                                () -> false);
+                left.addAll(spool.queue.waiting());
+            }
+            // With `always`, a server that keeps running does it.
+            if (instance.postmaster.find() == null
+                    || !instance.configured("archive_mode").equals("always")) {
+                String own =
+                        deliver(
+                                commands,
+                                runner,
+                                backlog.wal,
+                                backlog.waiting().stream().filter(past).toList(),
+                                backlog.wal::markDone,
+                                () -> false);
+                error = own != null ? own : error;
+                backlog.prune();
+                left.addAll(backlog.waiting());
+            }
+            return left.isEmpty()
+                    ? null
+                    : "%d files from %s on are not archived: %s"
+                            .formatted(
+                                    left.size(),
+                                    left.getFirst(),
+                                    error == null
+                                            ? "this member has not followed a later timeline yet"
+                                            : error);
+        } catch (IOException e) {
+            return "could not process the WAL that waits for the archive: " + Errors.text(e);
+        } finally {
+            turn.release();
         }
     }
 

@@ -38,9 +38,7 @@ record WalQueue(Path directory) {
         if (!Files.isDirectory(statuses()) || !Files.isReadable(statuses())) {
             return List.of();
         }
-        return DataDirectory.entries(statuses()).stream()
-                .map(file -> String.valueOf(file.getFileName()))
-                .filter(name -> name.endsWith(READY))
+        return DataDirectory.names(statuses(), name -> name.endsWith(READY)).stream()
                 .map(name -> name.substring(0, name.length() - READY.length()))
                 .filter(NAME.asMatchPredicate())
                 .filter(name -> Files.exists(file(name)))

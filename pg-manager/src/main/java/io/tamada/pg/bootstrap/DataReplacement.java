@@ -93,7 +93,7 @@ public final class DataReplacement {
     private static List<Path> empty(Stream<Path> directories) throws IOException {
         List<Path> empty = new ArrayList<>();
         for (Path directory : directories.toList()) {
-            if (directory.isAbsolute() && DataDirectory.entries(directory).isEmpty()) {
+            if (directory.isAbsolute() && DataDirectory.isEmpty(directory)) {
                 empty.add(directory.normalize());
             }
         }
@@ -125,9 +125,7 @@ public final class DataReplacement {
     public void restoreWalLink() throws IOException {
         Path target = intent.walLink();
         Path wal = instance.data.walDirectory();
-        if (target == null
-                || Files.isSymbolicLink(wal)
-                || !DataDirectory.entries(target).isEmpty()) {
+        if (target == null || Files.isSymbolicLink(wal) || !DataDirectory.isEmpty(target)) {
             return;
         }
         if (Files.exists(wal)) {

@@ -575,4 +575,9 @@ public final class Configuration implements AutoCloseable {
     public void close() {
         gate.trials.close();
     }
+
+    /// Whether another member's server was the last to run on this data, as in a disk snapshot.
+    public static boolean isCopyOfAnother(PostgresInstance instance) {
+        return StartRecord.isOfAnother(instance);
+    }
 }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param partial the other connections that would be locked out
 record LockOuts(@Nullable String total, List<String> partial) {
 
+    private static final List<String> REQUIRE_TLS = List.of("require", "verify-ca", "verify-full");
+
     static final LockOuts NONE = new LockOuts(null, List.of());
 
     /// @param tlsOff whether the server has TLS disabled
@@ -97,6 +99,15 @@ record LockOuts(@Nullable String total, List<String> partial) {
     private static @Nullable String refusal(Rules rules, Login login) {
         Credentials role = login.role();
         String user = role.usernameOrSystemUser();
+        String mode = role.tls().getOrDefault("sslmode", "");
+        boolean socket = login.host() != null && login.host().startsWith("/");
+        if (rules.tlsOff() && !socket && REQUIRE_TLS.contains(mode)) {
+            return "its sslmode is " + mode + ", but TLS is off";
+        }
+        if (rules.tlsOff() && "require".equals(role.tls().get("channel_binding"))) {
+            return "it requires channel binding, but TLS is off";
+        }
+
         boolean noTls = rules.tlsOff() || "disable".equals(role.tls().get("sslmode"));
         List<HbaRules.Rule> possible =
                 rules.entries().candidates(login.database(), user, login.host(), noTls);

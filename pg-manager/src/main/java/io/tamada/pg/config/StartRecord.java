@@ -70,6 +70,17 @@ record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
         }
     }
 
+    /// Whether another member's server was the last to run on this data, as in a disk snapshot.
+    static boolean isOfAnother(PostgresInstance instance) {
+        try {
+            return Json.parseObject(Files.readString(instance.data.file(FILE))).get("member")
+                            instanceof String member
+                    && !member.equals(instance.settings.name.value());
+        } catch (IOException | JsonException _) {
+            return false;
+        }
+    }
+
     /// A failure is only logged: the server runs without this file.
     void write(PostgresInstance instance) {
         Map<String, Object> file = new LinkedHashMap<>();

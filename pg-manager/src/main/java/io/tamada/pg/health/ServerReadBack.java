@@ -57,7 +57,7 @@ public final class ServerReadBack {
     private final Reconciler edits;
     private final Reconciler logins;
     private final Reconciler failures;
-    private final ReplicationLogin login = new ReplicationLogin();
+    private final ReplicationLogin login;
     private final CertificateExpiry certificates = new CertificateExpiry();
     private @Nullable Subject subject;
 
@@ -69,6 +69,7 @@ public final class ServerReadBack {
         time = background.time();
         job = background.job("server-read-back");
         this.editedFiles = editedFiles;
+        login = new ReplicationLogin(time);
         edits =
                 new Reconciler(
                         time,
@@ -123,6 +124,7 @@ public final class ServerReadBack {
 
     /// Has the next probes check again, because the server has loaded its files.
     public void reloaded() {
+        login.retrySoon();
         job.dueWithin(SHORT_INTERVAL);
     }
 
@@ -197,7 +199,18 @@ public final class ServerReadBack {
     }
 
     /// Returns the checks that completed last time, and for what `synchronous_commit` is weakened.
-    public synchronized Map<String, Object> observations() {
+    ///
+    /// @param noDefaults whether the last probe has ruled out a default of a role or a database,
+    ///   which settles that question before the first check
+    public synchronized Map<String, Object> observations(boolean noDefaults) {
+        if (observed.isEmpty() && noDefaults) {
+            return new TreeMap<>(
+                    Map.of(
+                            "checked",
+                            List.of("synchronous_commit"),
+                            "asynchronous_commit",
+                            List.of()));
+        }
         return observed.isEmpty()
                 ? Map.of()
                 : new TreeMap<>(Map.of("checked", observed, "asynchronous_commit", asynchronous));

@@ -4,11 +4,14 @@ import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -25,6 +28,15 @@ public final class CommandRunner {
     private static final Duration GRACE = Duration.ofSeconds(10);
     private static final Duration OUTPUT_WAIT = Duration.ofSeconds(1);
 
+    /// The wrapper that gives a program a session of its own; empty if it is not installed.
+    static final List<String> SETSID =
+            Stream.of(System.getenv().getOrDefault("PATH", "").concat(":/usr/bin:/bin").split(":"))
+                    .map(directory -> Path.of(directory, "setsid"))
+                    .filter(file -> file.isAbsolute() && Files.isExecutable(file))
+                    .map(Path::toString)
+                    .limit(1)
+                    .toList();
+
     private final Map<OsProcess, String> running = new ConcurrentHashMap<>();
 
     /// Returns the commands that a caller is waiting for, with their executable names.
@@ -40,6 +52,29 @@ public final class CommandRunner {
     ///   terminated
     public CommandResult run(Command command, Duration atMost) throws InterruptedException {
         return run(List.of(), command, atMost, true, _ -> {});
+    }
+
+    /// Like [#run], in a session of its own, which a signal to the agent's process group does not
+    /// reach.
+    public CommandResult runInSession(Command command, Duration atMost)
+            throws InterruptedException {
+        return run(SETSID, command, atMost, true, _ -> {});
+    }
+
+    /// Like [#runInSession], and kills the descendants that outlive the command.
+    public CommandResult runWithoutLeftovers(Command command, Duration atMost)
+            throws InterruptedException {
+        AtomicReference<ProcessFamily> family = new AtomicReference<>(ProcessFamily.create());
+        try {
+            return run(
+                    SETSID,
+                    command.with(ProcessFamily.VARIABLE, family.get().token()),
+                    atMost,
+                    true,
+                    pid -> family.set(family.get().ledBy(pid)));
+        } finally {
+            boolean _ = family.get().kill();
+        }
     }
 
     /// Waits for a process that is not a child, and lists it as [running][#running] meanwhile.

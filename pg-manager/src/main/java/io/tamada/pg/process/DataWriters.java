@@ -4,27 +4,15 @@ import io.tamada.ha.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
 /// Runs the programs that write to a directory, one at a time. Each is recorded before it starts,
 /// so that the next agent finds it and its descendants, whatever their names.
 public final class DataWriters {
 
     private static final System.Logger LOG = System.getLogger(DataWriters.class.getName());
-
-    private static final Duration KILL_WAIT = Duration.ofSeconds(10);
-    private static final int KILL_ROUNDS_MAX = 100;
-
-    private static final List<String> SETSID =
-            Stream.of(System.getenv().getOrDefault("PATH", "").concat(":/usr/bin:/bin").split(":"))
-                    .map(directory -> Path.of(directory, "setsid"))
-                    .filter(file -> file.isAbsolute() && Files.isExecutable(file))
-                    .map(Path::toString)
-                    .limit(1)
-                    .toList();
 
     private final Path directory;
     private final Path file;
@@ -63,7 +51,7 @@ public final class DataWriters {
         AtomicReference<ProcessFamily> family = new AtomicReference<>(unborn);
         CommandResult result =
                 runner.run(
-                        SETSID,
+                        CommandRunner.SETSID,
                         command.with(ProcessFamily.VARIABLE, unborn.token()),
                         CommandRunner.UNLIMITED,
                         endsWithUs,
@@ -75,7 +63,18 @@ public final class DataWriters {
         for (List<OsProcess> left = family.get().inSession();
                 !left.isEmpty();
                 left = family.get().inSession()) {
-            runner.await(left.getFirst(), "a background process of " + command.program());
+            String name =
+                    "a background process of %s (PID %d)"
+                            .formatted(command.program(), left.getFirst().pid());
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "Waiting for {0}, which may still write to {1}",
+                    name,
+                    directory);
+            if (command.lines() != null) {
+                command.lines().accept("waiting for " + name);
+            }
+            runner.await(left.getFirst(), name);
         }
         forget();
         return result;
@@ -83,12 +82,16 @@ public final class DataWriters {
 
     /// Returns the processes that are left of the last program.
     public List<OsProcess> alive() {
+        return recorded().map(ProcessFamily::members).orElse(List.of());
+    }
+
+    private Optional<ProcessFamily> recorded() {
         try {
             return RuntimeFiles.isOwn(file)
-                    ? ProcessFamily.parse(Files.readString(file)).members()
-                    : List.of();
+                    ? Optional.of(ProcessFamily.parse(Files.readString(file)))
+                    : Optional.empty();
         } catch (IOException | NumberFormatException e) {
-            return List.of();
+            return Optional.empty();
         }
     }
 
@@ -98,25 +101,16 @@ public final class DataWriters {
                 .formatted(directory, process.pid());
     }
 
-    /// Kills what is left of the last program. Searches again after each round, because a process
-    /// may fork before it is killed.
+    /// Kills what is left of the last program.
     ///
     /// @return false if a process has survived, such as one that `sudo` has started
     public boolean kill() throws InterruptedException {
-        for (int round = 0; round < KILL_ROUNDS_MAX; round++) {
-            List<OsProcess> left = alive();
-            if (left.isEmpty()) {
-                forget();
-                return true;
-            }
-            left.forEach(process -> process.signal(Signal.KILL));
-            for (OsProcess process : left) {
-                if (!process.awaitExit(KILL_WAIT)) {
-                    return false;
-                }
-            }
+        Optional<ProcessFamily> family = recorded();
+        if (family.isPresent() && !family.get().kill()) {
+            return false;
         }
-        return false;
+        forget();
+        return true;
     }
 
     private ProcessFamily record(ProcessFamily family) {

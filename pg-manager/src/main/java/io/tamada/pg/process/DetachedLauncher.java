@@ -33,7 +33,7 @@ public final class DetachedLauncher {
         builder.command().addAll(argv);
         builder.directory(directory.toFile());
         CommandRunner.filter(builder.environment());
-        builder.environment().keySet().removeIf(name -> name.startsWith("KUBERNETES_"));
+        builder.environment().keySet().removeIf(DetachedLauncher::withholds);
         builder.environment().putAll(environment);
         Process shell = builder.start();
         shell.getOutputStream().close();
@@ -48,5 +48,10 @@ public final class DetachedLauncher {
                             .strip();
             throw new IOException("could not start " + argv.getFirst() + ": " + error, e);
         }
+    }
+
+    /// Whether the server does not get a variable that the agent's other programs get.
+    public static boolean withholds(String variable) {
+        return variable.startsWith("KUBERNETES_");
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.pg.process;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 record ProcessFamily(String token, @Nullable OsProcess leader) {
 
     static final String VARIABLE = "STARTED_BY_TAMADA";
+
+    private static final Duration KILL_WAIT = Duration.ofSeconds(10);
+    private static final int KILL_ROUNDS_MAX = 100;
 
     static ProcessFamily create() {
         return new ProcessFamily(UUID.randomUUID().toString(), null);
@@ -43,6 +47,26 @@ record ProcessFamily(String token, @Nullable OsProcess leader) {
             addNew(all.get(i).children(), all);
         }
         return all;
+    }
+
+    /// Kills all members. Searches again after each round, because a process may fork before it is
+    /// killed.
+    ///
+    /// @return false if a process has survived, such as one that `sudo` has started
+    boolean kill() throws InterruptedException {
+        for (int round = 0; round < KILL_ROUNDS_MAX; round++) {
+            List<OsProcess> left = members();
+            if (left.isEmpty()) {
+                return true;
+            }
+            left.forEach(process -> process.signal(Signal.KILL));
+            for (OsProcess process : left) {
+                if (!process.awaitExit(KILL_WAIT)) {
+                    return false;
+                }
+            }
+        }
+        return false;
     }
 
     private static void addNew(List<OsProcess> found, List<OsProcess> all) {

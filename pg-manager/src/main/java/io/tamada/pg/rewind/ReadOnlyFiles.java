@@ -60,9 +60,7 @@ final class ReadOnlyFiles implements AutoCloseable {
                             + " the data directory, or make the agent's user its owner");
         }
         if (Files.isDirectory(path)) {
-            for (Path entry : DataDirectory.entries(path)) {
-                makeWritable(entry);
-            }
+            DataDirectory.each(path, this::makeWritable);
         }
     }
 

@@ -43,6 +43,11 @@ public final class Rewind {
 
     private static final System.Logger LOG = System.getLogger(Rewind.class.getName());
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(10);
+    private static final Duration FINISH_PAUSE = Duration.ofSeconds(1);
+
+    /// Long enough for an operator to free some space.
+    private static final int FINISH_ATTEMPTS = 3_600;
+
     private static final int FETCHES_MAX = 10_000;
     private static final Pattern MISSING_WAL = Pattern.compile("pg_(?:wal|xlog)/([0-9A-F]{24})");
     private static final Set<String> FORBIDDEN =
@@ -104,7 +109,7 @@ public final class Rewind {
             return stopped;
         }
 
-        String unarchived = delivery.rescue(instance, true);
+        String unarchived = delivery.rescue(instance, true, true);
         if (unarchived != null) {
             return new TaskResult.Failed(unarchived, true);
         }
@@ -267,14 +272,35 @@ public final class Rewind {
             // forever.
             instance.data.dropSlots();
         }
-        instance.files.markStandby(instance.version());
-        Files.deleteIfExists(instance.data.file("promote"));
-        instance.data.sync();
-        instance.intents.delete();
+        finish(instance);
         memory.role.hasStandbyData();
         memory.run.dataReplaced();
         progress.state(PostgresState.STOPPED);
         return new TaskResult.Succeeded(lost == null ? null : lost.sentence());
+    }
+
+    /// Until this has succeeded the data counts as half rewound, so a failure is not final at once.
+    private static void finish(PostgresInstance instance) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                instance.files.markStandby(instance.version());
+                Files.deleteIfExists(instance.data.file("promote"));
+                instance.data.sync();
+                instance.intents.delete();
+                return;
+            } catch (IOException e) {
+                if (attempt == FINISH_ATTEMPTS) {
+                    throw e;
+                }
+                if (attempt == 1) {
+                    LOG.log(
+                            System.Logger.Level.WARNING,
+                            "pg_rewind has succeeded, but its result could not be recorded yet: {0}",
+                            Errors.text(e));
+                }
+                Thread.sleep(FINISH_PAUSE);
+            }
+        }
     }
 
     /// Another attempt may work if the data is unchanged, and the source or the host was the cause.

@@ -2,8 +2,11 @@ package io.tamada.pg.rewind;
 
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.stream.Stream;
 
 /// Determines from file modification times how far `pg_rewind` got.
 ///
@@ -22,13 +25,12 @@ public final class RewindTraces {
     }
 
     private static boolean hasChanged(Path directory, FileTime since) throws IOException {
-        for (Path file : DataDirectory.entries(directory)) {
+        try (Stream<Path> files = Files.list(directory)) {
             // A running rewind may remove the file meanwhile; the time is 0 then.
-            if (file.toFile().lastModified() >= since.toMillis()) {
-                return true;
-            }
+            return files.anyMatch(file -> file.toFile().lastModified() >= since.toMillis());
+        } catch (NoSuchFileException _) {
+            return false;
         }
-        return false;
     }
 
     private static boolean isComplete(DataDirectory data, FileTime started) {

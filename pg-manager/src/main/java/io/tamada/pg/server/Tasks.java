@@ -1,6 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
@@ -111,9 +112,13 @@ public final class Tasks {
                             progress,
                             fence);
             case PostgresTask.Stop order -> {
-                TaskResult stopped = stop.halt(instance, ServerStop.How.of(order), progress);
+                ServerStop.How how = ServerStop.How.of(order);
+                TaskResult stopped = stop.halt(instance, how, progress);
                 if (stopped.succeeded()) {
                     memory.callbacks.stopped();
+                }
+                if (stopped.succeeded() && how.remainder() == ServerStop.Remainder.AGENT) {
+                    delivery.handedOver();
                 }
                 boolean demoted =
                         stopped.succeeded()
@@ -387,10 +392,15 @@ public final class Tasks {
         if (!stopped.succeeded()) {
             return stopped;
         }
-        String unarchived = delivery.rescue(instance, false);
+        String unarchived = delivery.rescue(instance, isOfCluster(instance), false);
         return unarchived == null
                 ? cloning.reinitialize(instance, source, baseBackupOnly, progress)
                 : new TaskResult.Failed(unarchived, true);
+    }
+
+    private boolean isOfCluster(PostgresInstance instance) throws InterruptedException {
+        ControlData control = instance.control.ifKnown(Binaries.QUICK);
+        return control != null && control.systemId().equals(memory.creation.cluster());
     }
 
     private TaskResult copySlots(

@@ -8,6 +8,7 @@ import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.health.SqlProbe;
+import io.tamada.pg.process.Background;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.OldNames;
 import io.tamada.pg.sql.Sql;
@@ -22,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ public final class ReplicationSlots {
 
     private static final System.Logger LOG = System.getLogger(ReplicationSlots.class.getName());
     private static final int CAN_ADVANCE = 110_000;
-    private static final String WAL_IS_GONE = "58P01";
+    private static final int PROBLEMS_SHOWN = 3;
 
     /// Temporary slots count too.
     private static final String FREE =
@@ -40,6 +40,12 @@ public final class ReplicationSlots {
 
     /// Why the last copy of logical slots from the leader failed; null if it did not.
     private volatile @Nullable String copyFailure;
+
+    private final CopyAdvancer advancer;
+
+    public ReplicationSlots(Background background) {
+        advancer = new CopyAdvancer(background);
+    }
 
     /// Records the result of a copy, which explains the logical slots that a standby still lacks.
     public void copyEnded(TaskResult result) {
@@ -66,6 +72,7 @@ public final class ReplicationSlots {
         private final boolean standby;
         private final Map<String, SlotFacts> slots;
         private final List<String> problems = new ArrayList<>();
+        private final List<CopyAdvancer.Copy> copies = new ArrayList<>();
 
         /// How many more slots `max_replication_slots` allows.
         private int free;
@@ -82,7 +89,7 @@ public final class ReplicationSlots {
             free = Integer.parseInt(String.valueOf(instance.sql.one(FREE)));
         }
 
-        OrderResult run() {
+        OrderResult run() throws InterruptedException {
             new HashMap<>(slots).forEach(this::dropIfWrong);
             List<String> missing = missing().filter(name -> !plan.absent().contains(name)).toList();
             makeRoom(missing.size());
@@ -90,7 +97,9 @@ public final class ReplicationSlots {
             if (fitting < missing.size()) {
                 problems.add(
                         "there is no room for "
-                                + missing.subList(fitting, missing.size())
+                                + "["
+                                + first(missing.subList(fitting, missing.size()), ", ")
+                                + "]"
                                 + ": all slots that max_replication_slots allows are in use");
             }
             // One slot stays free for a base backup or a subscriber's first copy of a table.
@@ -99,10 +108,26 @@ public final class ReplicationSlots {
                     .limit(Math.max(0, free - missing.size() - 1))
                     .forEach(this::create);
             missing.subList(0, fitting).forEach(this::create);
-            new TreeMap<>(slots).forEach(this::advance);
+            // The deadline must not cut off the same slots each time.
+            slots.entrySet().stream()
+                    .sorted(
+                            Comparator.comparing(slot ->
+                                    Objects.requireNonNullElse(
+                                            slot.getValue().position(), Lsn.ZERO)))
+                    .toList()
+                    .forEach(slot -> advance(slot.getKey(), slot.getValue()));
+            problems.addAll(advancer.advance(instance, copies, by));
             return problems.isEmpty()
                     ? OrderResult.DONE
-                    : new OrderResult.Failed(String.join("; ", problems));
+                    : new OrderResult.Failed(first(problems, "; "));
+        }
+
+        private static String first(List<String> all, String separator) {
+            int shown = Math.min(all.size(), PROBLEMS_SHOWN);
+            return String.join(separator, all.subList(0, shown))
+                    + (shown < all.size()
+                            ? separator + "and " + (all.size() - shown) + " more"
+                            : "");
         }
 
         /// Returns the wanted slots that can be created or copied, the most urgent first. Logical
@@ -179,7 +204,9 @@ public final class ReplicationSlots {
                                             : "it is not required by any member or setting")
                                     : whyWrong(wanted, slot);
             if (why != null && !slot.active()) {
-                drop(name, why);
+                if (!by.hasPassed()) {
+                    drop(name, why);
+                }
             } else if (why != null && wanted != null && !matches(wanted.definition(), slot)) {
                 problems.add(name + " is in use, but " + why);
             }
@@ -250,28 +277,13 @@ public final class ReplicationSlots {
                     || !behind(slot, wanted.position())) {
                 return;
             }
-            String sql = advancing(name, String.valueOf(wanted.position()));
+            Lsn position = Objects.requireNonNull(wanted.position());
             if (wanted.definition() instanceof SlotDefinition.Logical logical) {
                 if (standby && !slot.synced()) {
-                    advanceCopy(name, logical, sql);
+                    copies.add(new CopyAdvancer.Copy(name, logical.database(), position));
                 }
-            } else if (!slot.xmin()) {
-                did("could not advance " + name, sql);
-            }
-        }
-
-        private void advanceCopy(String name, SlotDefinition.Logical wanted, String sql) {
-            try (Connection there = open(wanted)) {
-                Sql.execute(there, "SET statement_timeout TO 0");
-                Sql.execute(there, sql);
-            } catch (SQLException e) {
-                if (WAL_IS_GONE.equals(e.getSQLState())) {
-                    drop(
-                            name,
-                            "its required WAL is missing on this server; the slot will be copied again");
-                } else {
-                    problems.add("could not advance " + name + ": " + Sql.problem(e));
-                }
+            } else if (!slot.xmin() && !by.hasPassed()) {
+                did("could not advance " + name, advancing(name, position.toString()));
             }
         }
 

@@ -144,8 +144,8 @@ public final class SlotWal implements AutoCloseable {
     }
 
     private List<Path> stagedFiles() throws IOException {
-        return DataDirectory.entries(directory).stream()
-                .filter(file -> file.toString().endsWith(SUFFIX))
+        return DataDirectory.names(directory, name -> name.endsWith(SUFFIX)).stream()
+                .map(directory::resolve)
                 .toList();
     }
 

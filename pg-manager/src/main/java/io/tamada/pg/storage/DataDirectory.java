@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -24,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -75,10 +78,55 @@ public final class DataDirectory {
 
     /// Whether the directory is missing or empty.
     public boolean isEmpty() throws IOException {
-        return entries(root).isEmpty();
+        return isEmpty(root);
     }
 
-    /// The entries of a directory without `lost+found`; none when it is missing.
+    /// The same for any directory.
+    public static boolean isEmpty(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.allMatch(entry -> entry.endsWith("lost+found"));
+        } catch (NoSuchFileException _) {
+            return true;
+        }
+    }
+
+    /// An action on a file.
+    public interface Visitor {
+        void visit(Path entry) throws IOException;
+    }
+
+    /// Visits the [#entries] without holding them in memory: a database may have millions of files.
+    public static void each(Path directory, Visitor visitor) throws IOException {
+        if (Files.notExists(directory)) {
+            return;
+        }
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                if (!entry.endsWith("lost+found")) {
+                    visitor.visit(entry);
+                }
+            }
+        } catch (DirectoryIteratorException e) {
+            throw new IOException("could not list " + directory, e);
+        }
+    }
+
+    /// Returns the matching names of the [#entries], which take much less memory than their paths.
+    public static List<String> names(Path directory, Predicate<String> wanted) throws IOException {
+        List<String> names = new ArrayList<>();
+        each(
+                directory,
+                entry -> {
+                    String name = String.valueOf(entry.getFileName());
+                    if (wanted.test(name)) {
+                        names.add(name);
+                    }
+                });
+        return names;
+    }
+
+    /// The entries of a directory without `lost+found`; none when it is missing. Not for a
+    /// directory that grows with the data.
     public static List<Path> entries(Path directory) throws IOException {
         if (Files.notExists(directory)) {
             return List.of();

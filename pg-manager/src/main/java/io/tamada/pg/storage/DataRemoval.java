@@ -54,9 +54,7 @@ public final class DataRemoval {
     }
 
     static void deleteContent(Path directory) throws IOException {
-        for (Path entry : DataDirectory.entries(directory)) {
-            deleteTree(entry);
-        }
+        DataDirectory.each(directory, DataRemoval::deleteTree);
     }
 
     /// Does not follow symbolic links.
@@ -147,9 +145,7 @@ public final class DataRemoval {
         if (Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS)
                 && (Files.exists(to) || !isSameDevice(from, to.getParent()))) {
             Files.createDirectories(to);
-            for (Path entry : DataDirectory.entries(from)) {
-                moveTree(entry, to.resolve(entry.getFileName()));
-            }
+            DataDirectory.each(from, entry -> moveTree(entry, to.resolve(entry.getFileName())));
             Files.delete(from);
         } else {
             Files.move(from, to);

@@ -43,9 +43,12 @@ public final class LocalWal {
 
     private static boolean hasSegmentAt(PostgresInstance instance, Lsn start, long size)
             throws IOException {
-        for (Path file : DataDirectory.entries(instance.data.walDirectory())) {
-            WalSegment segment = WalSegment.parse(file.getFileName().toString(), size);
-            if (segment != null && segment.start().equals(start) && isWritten(file, segment)) {
+        Path directory = instance.data.walDirectory();
+        for (String name : DataDirectory.names(directory, _ -> true)) {
+            WalSegment segment = WalSegment.parse(name, size);
+            if (segment != null
+                    && segment.start().equals(start)
+                    && isWritten(directory.resolve(name), segment)) {
                 return true;
             }
         }

@@ -6,7 +6,6 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.archive.ArchiveCommands;
 import io.tamada.pg.archive.Spool;
-import io.tamada.pg.process.Command;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
@@ -184,14 +183,13 @@ public final class HistoryFiles {
         Path target = file(timeline);
         Path temporary = target.resolveSibling(target.getFileName() + ".restoring");
         try {
-            // Relative, as PostgreSQL passes it: commands rarely quote the path.
-            String line =
-                    ArchiveCommands.fill(
-                            command,
-                            String.valueOf(target.getFileName()),
-                            data.root().relativize(temporary).toString());
-            if (!instance.runner
-                            .run(Command.of("/bin/sh", "-c", line).in(data.root()), RESTORE_TIMEOUT)
+            if (!new ArchiveCommands(instance)
+                            .fetch(
+                                    instance.runner,
+                                    command,
+                                    String.valueOf(target.getFileName()),
+                                    temporary,
+                                    RESTORE_TIMEOUT)
                             .succeeded()
                     || !Files.exists(temporary)) {
                 return false;
@@ -224,7 +222,7 @@ public final class HistoryFiles {
     }
 
     public Stream<Path> segments() throws IOException {
-        return DataDirectory.entries(directory()).stream()
-                .filter(file -> SEGMENT.matcher(String.valueOf(file.getFileName())).matches());
+        return DataDirectory.names(directory(), SEGMENT.asMatchPredicate()).stream()
+                .map(directory()::resolve);
     }
 }

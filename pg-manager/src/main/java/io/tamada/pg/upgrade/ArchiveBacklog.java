@@ -19,9 +19,8 @@ final class ArchiveBacklog {
     private ArchiveBacklog() {}
 
     static List<Path> files(Path wal) throws IOException {
-        return DataDirectory.entries(wal.resolve("archive_status")).stream()
-                .map(status -> status.getFileName().toString())
-                .filter(name -> name.endsWith(READY))
+        return DataDirectory.names(wal.resolve("archive_status"), name -> name.endsWith(READY))
+                .stream()
                 .map(name -> wal.resolve(name.substring(0, name.length() - READY.length())))
                 .filter(Files::exists)
                 .toList();

@@ -65,6 +65,7 @@ public final class LocalUpgrade {
     private final Supplier<ConfigDocument> postgresql;
     private final Path root;
     private final Map<Installation, Integer> versions = new ConcurrentHashMap<>();
+    private volatile @Nullable String checking;
 
     /// Creates the steps for one member.
     ///
@@ -207,8 +208,22 @@ public final class LocalUpgrade {
     public synchronized MemberCheck check(
             Path binDir, Set<String> members, @Nullable String leaderUrl)
             throws InterruptedException {
-        return new UpgradeCheck(instance(), new Installation(binDir), members, hook() != null)
-                .run(leaderUrl);
+        try {
+            return new UpgradeCheck(
+                            instance(),
+                            new Installation(binDir),
+                            members,
+                            hook() != null,
+                            step -> checking = step)
+                    .run(leaderUrl);
+        } finally {
+            checking = null;
+        }
+    }
+
+    /// Returns the step of the check in progress; null for none.
+    public @Nullable String checking() {
+        return checking;
     }
 
     /// Removes the temporary cluster of a check whose agent was killed.

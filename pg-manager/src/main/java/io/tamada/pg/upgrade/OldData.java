@@ -22,9 +22,7 @@ record OldData(WorkFile work) {
     /// table files, which would outlive a `DROP TABLE`.
     void free() throws IOException {
         saveUnarchived();
-        for (Path file : DataDirectory.entries(wal())) {
-            Trees.delete(file);
-        }
+        DataDirectory.each(wal(), Trees::delete);
         unlinkShared(work.data().old().resolve("base"));
         for (Volume tablespace : work.tablespaces()) {
             unlinkShared(tablespace.old());

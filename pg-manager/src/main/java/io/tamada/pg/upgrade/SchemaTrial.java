@@ -5,6 +5,8 @@ import io.tamada.pg.sql.ToolLogin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// Loads the running server's schema into a temporary server of the new version. `pg_upgrade
@@ -28,8 +30,14 @@ final class SchemaTrial {
     /// @param sockets where the temporary server listens, and trusts `user`
     /// @return the first distinct errors
     static List<String> errors(
-            PostgresInstance instance, Installation programs, Path dump, Path sockets, String user)
+            PostgresInstance instance,
+            Installation programs,
+            Path dump,
+            Path sockets,
+            String user,
+            Consumer<String> progress)
             throws IOException, InterruptedException {
+        progress.accept("reading the schema");
         try (ToolLogin login =
                 ToolLogin.to(
                         instance,
@@ -51,12 +59,13 @@ final class SchemaTrial {
                             .with(login.environment())
                             .in(dump.resolveSibling(".")));
         }
+        progress.accept("loading the schema into the new version");
+        AtomicInteger databases = new AtomicInteger();
         String output =
                 Installation.attempt(
                                 programs.command(
                                                 "psql",
                                                 "--no-psqlrc",
-                                                "--quiet",
                                                 "--no-password",
                                                 "--set=VERBOSITY=verbose",
                                                 "--host=" + sockets,
@@ -65,7 +74,14 @@ final class SchemaTrial {
                                                 "--dbname=postgres",
                                                 "--output=/dev/null",
                                                 "--file=" + dump)
-                                        .in(dump.resolveSibling(".")))
+                                        .in(dump.resolveSibling("."))
+                                        .onOutputLine(line -> {
+                                            if (line.startsWith("You are now connected")) {
+                                                progress.accept(
+                                                        "loading the schema into the new version, step "
+                                                                + databases.incrementAndGet());
+                                            }
+                                        }))
                         .err();
         return ERROR.matcher(output)
                 .results()

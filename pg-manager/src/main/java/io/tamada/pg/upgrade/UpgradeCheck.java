@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -69,6 +70,7 @@ final class UpgradeCheck {
     private final Installation programs;
     private final Set<String> members;
     private final boolean hasHook;
+    private final Consumer<String> progress;
     private final List<Remark> remarks = new ArrayList<>();
     private int from;
     private int to;
@@ -81,7 +83,9 @@ final class UpgradeCheck {
             PostgresInstance instance,
             Installation programs,
             Set<String> members,
-            boolean hasHook) {
+            boolean hasHook,
+            Consumer<String> progress) {
+        this.progress = progress;
         this.instance = instance;
         this.old = LocalUpgrade.programs(instance);
         this.programs = programs;
@@ -353,6 +357,7 @@ final class UpgradeCheck {
         Path sockets = Files.createTempDirectory("tamada-");
         try {
             String user = NewCluster.create(server, target(), next, null, false);
+            progress.accept("checking the extensions");
             attempt(
                     "the extensions cannot be checked",
                     () ->
@@ -361,6 +366,7 @@ final class UpgradeCheck {
                                     sockets,
                                     List.of("--shared_preload_libraries="),
                                     () -> checkExtensions(sockets, user)));
+            progress.accept("running pg_upgrade --check");
             attempt(
                     "the data is not compatible",
                     new PgUpgrade(instance, old.binDir(), programs, next, user)::check);
@@ -398,7 +404,8 @@ final class UpgradeCheck {
                                             programs,
                                             next.resolveSibling("schema.sql"),
                                             sockets,
-                                            user)));
+                                            user,
+                                            progress)));
         } catch (IOException e) {
             errors.add(Errors.text(e));
         }

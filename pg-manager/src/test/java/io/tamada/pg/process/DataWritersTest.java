@@ -77,7 +77,10 @@ class DataWritersTest {
         Eventually.await(
                 "the wait",
                 TIMEOUT,
-                () -> runner.running().containsValue("a background process of sh"));
+                () ->
+                        runner.running().values().stream()
+                                .anyMatch(name ->
+                                        name.startsWith("a background process of sh (PID ")));
         assertThat(task).isNotDone();
         Files.delete(folder.resolve("pid"));
         assertThat(task.get().succeeded()).isTrue();

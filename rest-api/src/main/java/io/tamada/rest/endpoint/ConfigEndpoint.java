@@ -7,6 +7,7 @@ import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -28,10 +29,6 @@ public final class ConfigEndpoint {
     public static final String DRY_RUN = "dry_run";
 
     private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(1);
-
-    /// Every member parses the configuration on each read of the DCS, and keeps it with its recent
-    /// decisions.
-    private static final int LENGTH_MAX = 256 * 1024;
 
     private final HaNode node;
     private final StoreCommands store;
@@ -108,12 +105,11 @@ public final class ConfigEndpoint {
     /// Returns null if the change must be written.
     private static @Nullable Response precheck(
             Request request, ConfigDocument before, ConfigDocument after) {
-        if (growsTooLarge(Json.compact(before.root()), Json.compact(after.root()))) {
-            return Response.text(
-                    413,
-                    "The configuration would exceed %d bytes or %d values; nothing was changed"
-                            .formatted(LENGTH_MAX, Bodies.VALUES_MAX));
+        String tooLarge = ConfigLimit.objection(before, after);
+        if (tooLarge != null) {
+            return Response.text(413, tooLarge + "; nothing was changed");
         }
+
         List<String> mistakes =
                 added(ClusterSettings.mistakes(before), ClusterSettings.mistakes(after));
         if (!mistakes.isEmpty()) {
@@ -130,12 +126,6 @@ public final class ConfigEndpoint {
                 "notes",
                 added(ClusterSettings.of(before).problems(), ClusterSettings.of(after).problems()));
         return Response.json(200, result);
-    }
-
-    /// A configuration that is already too large may still be changed, unless it grows.
-    private static boolean growsTooLarge(String before, String after) {
-        return after.length() > Math.max(LENGTH_MAX, before.length())
-                || Bodies.values(after) > Math.max(Bodies.VALUES_MAX, Bodies.values(before));
     }
 
     private static List<String> added(List<String> before, List<String> after) {

@@ -85,6 +85,7 @@ public final class StatusJson {
                         && status.isLeaderAt(now)
                         && status.postgres() instanceof LocalPostgres.Primary
                         && !status.settings().paused());
+        flag(own, MemberReport.DCS_FAILS, !status.storeReachable());
         if (!absent.isEmpty()) {
             own.put(MemberReport.ABSENT, absent);
         }

@@ -9,6 +9,7 @@ import io.tamada.client.internal.InvalidRequest;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Versioned;
@@ -63,6 +64,11 @@ public record ConfigEdit(ClusterDcs dcs) {
     }
 
     public OperationResult write(Versioned<ConfigDocument> stored, ConfigDocument after) {
+        String tooLarge = ConfigLimit.objection(stored.value(), after);
+        if (tooLarge != null) {
+            throw new InvalidRequest(tooLarge + "; nothing was changed");
+        }
+
         return switch (dcs.write(new DcsEntry.Config(after), Precondition.at(stored.revision()))) {
             case WriteResult.Applied _ ->
                     new OperationResult(Outcome.DONE, "Configuration changed");

@@ -2,16 +2,15 @@ package io.tamada.client.internal.journal;
 
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.MemberFacts;
 import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.JsonException;
-import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.policy.Rule;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,14 +21,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param members the members that were queried
 /// @param records oldest first
-/// @param unreachable the members whose REST API did not respond
+
 /// @param complete whether every member returned its journal
 public record ClusterJournal(
-        GroupView view,
-        List<MemberStatus> members,
-        List<JournalRecord> records,
-        Set<MemberName> unreachable,
-        boolean complete) {
+        GroupView view, List<MemberStatus> members, List<JournalRecord> records, boolean complete) {
 
     /// The number of entries that a member keeps.
     private static final int LIMIT = 1000;
@@ -57,22 +52,21 @@ public record ClusterJournal(
     public static ClusterJournal read(
             ClusterAccess access, GroupView view, List<MemberStatus> members) {
         List<JournalRecord> records = new ArrayList<>();
-        Set<MemberName> unreachable = new HashSet<>();
         boolean complete = true;
-        for (MemberStatus member : members) {
-            RestReply reply = access.api().get(member, "journal?limit=" + LIMIT);
-            String problem = addRecords(member, reply, records);
+        List<RestReply> replies =
+                MemberFacts.concurrently(
+                        members, member -> access.api().get(member, "journal?limit=" + LIMIT));
+        for (int i = 0; i < members.size(); i++) {
+            MemberStatus member = members.get(i);
+            String problem = addRecords(member, replies.get(i), records);
             if (problem != null) {
                 complete = false;
                 access.progress()
                         .warning("no journal from %s: %s".formatted(member.name(), problem));
             }
-            if (!(reply instanceof RestReply.Answered)) {
-                unreachable.add(member.name());
-            }
         }
         records.sort(ORDER);
-        return new ClusterJournal(view, members, records, unreachable, complete);
+        return new ClusterJournal(view, members, records, complete);
     }
 
     /// Returns the reason if the reply contains no journal, otherwise null.
@@ -115,20 +109,5 @@ public record ClusterJournal(
             }
         }
         return List.copyOf(byRule.values()).reversed();
-    }
-
-    /// Why a member is not healthy, apart from its alarm; null if there is no such reason.
-    public @Nullable String problem(MemberStatus member) {
-        if (unreachable.contains(member.name())) {
-            return "its REST API is unreachable";
-        }
-        if (!member.isRunning()) {
-            return "its state is '%s'".formatted(member.state());
-        }
-        boolean mustStream =
-                view.leaderName() != null && !view.isLeader(member) && !member.tags().noStream();
-        return mustStream && !"streaming".equals(member.replicationState())
-                ? "it does not report streaming replication"
-                : null;
     }
 }

@@ -4,8 +4,10 @@ import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Outcome;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// What lasts as long as the agent runs.
@@ -74,8 +76,9 @@ public record AgentState(
     }
 
     /// Whether a member key may be missing only because of an outage of the DCS. Its member has one
-    /// ttl to write it again.
+    /// ttl to write it again, after it has waited for the peers that were lost in that outage.
     public static boolean keysMayReturn(DecisionContext d) {
-        return !d.hasLasted(d.memory.agent.dcsSinceNanos, d.ttl());
+        Duration peers = LeaseMargins.peerTimeout(d.seen.settings().timings());
+        return !d.hasLasted(d.memory.agent.dcsSinceNanos, d.ttl().plus(peers));
     }
 }

@@ -19,6 +19,7 @@ import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for an immediate or scheduled switchover or failover request on the leader.
@@ -73,7 +74,7 @@ public final class SwitchoverRules {
                 }
                 for (MemberName successor : best) {
                     if (manual || Handover.receivesWal(d, view, successor)) {
-                        yield stepDown(d, request, successor);
+                        yield stepDown(d, request, successor, best);
                     }
                 }
                 String loss = ", so commits would be lost; use a failover to accept the loss";
@@ -101,7 +102,10 @@ public final class SwitchoverRules {
     }
 
     private static Decision stepDown(
-            DecisionContext d, FailoverRequest request, MemberName successor) {
+            DecisionContext d,
+            FailoverRequest request,
+            MemberName successor,
+            List<MemberName> best) {
         Duration maxGap =
                 request instanceof Switchover s && !d.standbyCluster() ? s.maxGap() : null;
         var why =
@@ -115,7 +119,14 @@ public final class SwitchoverRules {
                 maxGap == null
                         ? new Stop(Stop.Mode.FAST, true, stopTimeout(d), Stop.Reason.SWITCHOVER)
                         : new Stop(Stop.Mode.FAST, true, maxGap, Stop.Reason.BOUNDED_SWITCHOVER);
-        return d.begin(Rule.HAND_OVER, stop, successor);
+        // Without a requested member, the election decides among all of them.
+        boolean open = request.target() == null && request.site() == null;
+        return d.begin(
+                Rule.HAND_OVER,
+                stop,
+                open
+                        ? best.stream().map(MemberName::value).collect(Collectors.joining(" or "))
+                        : successor);
     }
 
     /// Returns `primary_stop_timeout` if it applies; otherwise null.

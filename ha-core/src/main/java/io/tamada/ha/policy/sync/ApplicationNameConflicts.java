@@ -48,7 +48,7 @@ public final class ApplicationNameConflicts {
                     && seen.now() - last < seen.settings().timings().ttl().toNanos()) {
                 duplicate.put(name, last);
             }
-            if (senders > 0 && deniesStreaming(view.member(name))) {
+            if (senders > 0 && (deniesStreaming(view.member(name)) || isSlotIdle(seen, name))) {
                 denied.put(name, before.deniedSince().getOrDefault(name, seen.now()));
             }
         }
@@ -57,15 +57,23 @@ public final class ApplicationNameConflicts {
 
     /// Returns the names that another client uses or may be using.
     static Set<MemberName> of(Observation seen, ClusterView view, SenderMemory memory) {
+        Set<MemberName> found = lasting(seen, memory);
+        names(view).stream()
+                .filter(name -> senders(seen, name) > 0 && isSlotIdle(seen, name))
+                .forEach(found::add);
+        return found;
+    }
+
+    /// One probe can see a new sender before its slot is active, which is no reason for an alarm.
+    private static Set<MemberName> lasting(Observation seen, SenderMemory memory) {
         Set<MemberName> found = new TreeSet<>(memory.duplicateAt().keySet());
         long grace = GRACE.plus(seen.settings().timings().loopWait()).toNanos();
-        for (MemberName name : names(view)) {
-            Long denied = memory.deniedSince().get(name);
-            if ((denied != null && seen.now() - denied >= grace)
-                    || (senders(seen, name) > 0 && isSlotIdle(seen, name))) {
-                found.add(name);
-            }
-        }
+        memory.deniedSince()
+                .forEach((name, since) -> {
+                    if (seen.now() - since >= grace) {
+                        found.add(name);
+                    }
+                });
         return found;
     }
 
@@ -84,9 +92,9 @@ public final class ApplicationNameConflicts {
     /// @return null if no name conflict is detected
     public static @Nullable Problem problem(Observation seen, SenderMemory memory) {
         Set<MemberName> names =
-                seen.store() instanceof StoreAnswer.Seen(ClusterView view)
+                seen.store() instanceof StoreAnswer.Seen
                                 && seen.settings().replication().isSynchronous()
-                        ? of(seen, view, memory)
+                        ? lasting(seen, memory)
                         : Set.of();
         return names.isEmpty()
                 ? null

@@ -1,0 +1,187 @@
+package io.tamada.client.internal;
+
+import io.tamada.configuration.HostPort;
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.SystemId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Assembles the state of a cluster from its agents, without the DCS.
+///
+/// It starts at the addresses in the configuration, and takes the other members' addresses from the
+/// agent that responds. Roles and states come only from each member itself.
+final class AgentSurvey {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final int REST_PORT = 8008;
+
+    private final ClusterDcs cluster;
+    private final ClientSettings settings;
+    private final MemberApi api;
+
+    AgentSurvey(ClusterDcs cluster, MemberApi api) {
+        this.cluster = cluster;
+        this.settings = cluster.settings();
+        this.api = api;
+    }
+
+    /// Returns null if no agent of the cluster responds. With Citus, it has the configured group.
+    @Nullable GroupView view() {
+        if (cluster.group() != null && !cluster.group().equals(settings.citusGroup())) {
+            return null;
+        }
+
+        List<MemberStatus> seeds = seeds();
+        List<ConfigDocument> answers =
+                MemberFacts.concurrently(seeds, seed -> get(seed, "patroni"));
+        Map<String, MemberStatus> known = new LinkedHashMap<>();
+        for (int i = 0; i < seeds.size(); i++) {
+            if (isOfCluster(answers.get(i))
+                    && answers.get(i).at("patroni", "name") instanceof String name) {
+                known.putIfAbsent(
+                        name,
+                        MemberStatus.builder(MemberName.of(name))
+                                .apiUrl(seeds.get(i).apiUrl())
+                                .build());
+            }
+        }
+        if (known.isEmpty()) {
+            return null;
+        }
+
+        MemberStatus first = known.values().iterator().next();
+        if (get(first, "cluster").at("members") instanceof List<?> members) {
+            members.forEach(member -> addListed(member, known));
+        }
+        return assemble(List.copyOf(known.values()), ClusterSettings.of(get(first, "config")));
+    }
+
+    private GroupView assemble(List<MemberStatus> members, ClusterSettings dynamic) {
+        ClusterView.Builder view = ClusterView.builder();
+        List<ConfigDocument> answers =
+                MemberFacts.concurrently(members, member -> get(member, "patroni"));
+        for (int i = 0; i < members.size(); i++) {
+            MemberStatus member = members.get(i);
+            ConfigDocument answer = answers.get(i);
+            if (!isOfCluster(answer)
+                    || !member.name().value().equals(answer.at("patroni", "name"))) {
+                view.member(member.toBuilder().state("unknown").build());
+                continue;
+            }
+
+            MemberStatus reported = reported(member, answer);
+            view.member(reported);
+            MemberRole role = MemberRole.of(Objects.toString(answer.at("role"), "")).orElse(null);
+            if (reported.isRunning()
+                    && (role == MemberRole.PRIMARY || role == MemberRole.STANDBY_LEADER)) {
+                view.leader(member.name());
+            }
+            if (answer.at("database_system_identifier") instanceof String id && !id.isBlank()) {
+                view.initialized(new SystemId(id));
+            }
+        }
+        return new GroupView(
+                cluster.isCitus() ? settings.citusGroup() : null, view.build(), dynamic, false);
+    }
+
+    private static MemberStatus reported(MemberStatus member, ConfigDocument answer) {
+        MemberFacts facts = new MemberFacts(member, answer.root(), null, null);
+        MemberReport report = facts.report();
+        MemberStatus.Builder status =
+                member.toBuilder()
+                        .state(facts.state())
+                        .role(Objects.toString(answer.at("role"), ""))
+                        .replicationState(
+                                answer.at("replication_state") instanceof String text ? text : null)
+                        .extra(answer.section("tamada"));
+        if (report.answer() instanceof PeerAnswer.Answered server) {
+            status.timeline(server.timeline())
+                    .tags(server.tags())
+                    .received(facts.position())
+                    .replayed(facts.replayed());
+        }
+        return status.build();
+    }
+
+    private static void addListed(@Nullable Object listed, Map<String, MemberStatus> known) {
+        if (listed instanceof Map<?, ?> member
+                && member.get("name") instanceof String name
+                && member.get("api_url") instanceof String url) {
+            // An address that has responded is kept.
+            MemberStatus.Builder status =
+                    known.containsKey(name)
+                            ? known.get(name).toBuilder()
+                            : MemberStatus.builder(MemberName.of(name)).apiUrl(url);
+            if (member.get("host") instanceof String host) {
+                status.connUrl(
+                        "postgres://" + bracketed(host) + ":" + member.get("port") + "/postgres");
+            }
+            known.put(name, status.build());
+        }
+    }
+
+    /// The configured REST API, and the same port on the hosts of an embedded DCS's voters.
+    private List<MemberStatus> seeds() {
+        String address = settings.text("restapi", "connect_address");
+        if (address == null) {
+            address = settings.text("restapi", "listen");
+        }
+        HostPort own = address == null ? null : HostPort.parse(address, REST_PORT).orElse(null);
+        if (own == null) {
+            return List.of();
+        }
+
+        List<String> hosts = new ArrayList<>(own.hosts());
+        if (settings.document().at(cluster.section(), "partner_addrs")
+                instanceof List<?> partners) {
+            for (Object partner : partners) {
+                HostPort.parse(String.valueOf(partner), REST_PORT)
+                        .ifPresent(parsed -> hosts.addAll(parsed.hosts()));
+            }
+        }
+        String scheme = settings.text("restapi", "certfile") == null ? "http" : "https";
+        return hosts.stream()
+                .map(host -> List.of("*", "0.0.0.0", "::").contains(host) ? "localhost" : host)
+                .distinct()
+                .map(host ->
+                        MemberStatus.builder(MemberName.of(host))
+                                .apiUrl(
+                                        "%s://%s:%d/patroni"
+                                                .formatted(scheme, bracketed(host), own.port()))
+                                .build())
+                .toList();
+    }
+
+    private static String bracketed(String host) {
+        return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+    }
+
+    private boolean isOfCluster(ConfigDocument status) {
+        return cluster.name().equals(status.at("patroni", "scope"));
+    }
+
+    /// Returns an empty document if there is no valid response.
+    private ConfigDocument get(MemberStatus member, String path) {
+        try {
+            return api.call(member, "GET", path, null, TIMEOUT)
+                            instanceof RestReply.Answered(_, String body)
+                    ? ConfigDocument.of(Json.parseObject(body))
+                    : ConfigDocument.EMPTY;
+        } catch (JsonException _) {
+            return ConfigDocument.EMPTY;
+        }
+    }
+}

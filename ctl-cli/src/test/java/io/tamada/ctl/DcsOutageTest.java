@@ -1,0 +1,84 @@
+package io.tamada.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.Json;
+import io.tamada.testkit.StoreNetwork;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The DCS is down, the leader `pg0` is lost, and the agent of `pg1` runs on this host.
+class DcsOutageTest {
+    private static final String STATUS =
+            """
+            {"state": "running", "role": "replica", "timeline": 3, "xlog": {"received_location": 99, "replayed_location": 99},
+             "patroni": {"scope": "batman", "name": "pg1"},
+             "tamada": {"alarm": "no majority", "alarms": [{"code": "dcs_no_majority", "severity": "critical", "message": "no majority", "remedy": "start the voters"}]}}
+            """;
+
+    @TempDir private Path home;
+    private Bench bench;
+
+    @BeforeEach
+    void start() {
+        bench = new Bench(home, _ -> new StoreNetwork.Fate.RequestLost());
+        bench.config(
+                "restapi: {connect_address: '%s'}"
+                        .formatted(URI.create(bench.members.url()).getAuthority()));
+        String lost;
+        try (FakeMembers gone = new FakeMembers()) {
+            lost = gone.url();
+        }
+        bench.members
+                .answer("GET /patroni", 200, STATUS)
+                .answer("GET /health", 200, STATUS)
+                .answer("GET /journal?limit=1000", 200, "[]")
+                .answer(
+                        "GET /cluster",
+                        200,
+                        "{\"members\": [{\"name\": \"pg0\", \"role\": \"leader\", \"state\": \"running\", \"api_url\": \"%s\"}]}"
+                                .formatted(lost));
+    }
+
+    @AfterEach
+    void stop() {
+        bench.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"list", "why", "doctor"})
+    void aCommandShowsWhatTheAgentsKnowAndStillFails(String command) {
+        Bench.Ran ran = bench.run(command);
+
+        assertThat(ran.code()).isEqualTo(1);
+        assertThat(ran.out())
+                .startsWith("The DCS is unavailable. This is what the agents report")
+                .contains(
+                        "no majority",
+                        "start the voters",
+                        "pg0",
+                        "unavailable, 0 of 2 members healthy")
+                .doesNotContain("Leader");
+    }
+
+    @Test
+    void aFormatForProgramsStaysAsItIs() {
+        Bench.Ran ran = bench.run("list -f json");
+
+        assertThat(ran.code()).isEqualTo(1);
+        assertThat((List<?>) Json.parse(ran.out())).hasSize(2);
+        assertThat(ran.err()).contains("what the agents report", "Error: Could not read the DCS: ");
+    }
+
+    @Test
+    void theAgentOfAnotherClusterIsNoSource() {
+        assertThat(bench.run("list other").out()).isEmpty();
+    }
+}

@@ -1,0 +1,65 @@
+package io.tamada.ha.limits;
+
+import io.tamada.ha.model.ConfigDocument;
+import java.util.Collection;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The size limit of the dynamic configuration. Every member parses it on each read of the DCS, and
+/// Consul stores no larger value. The key `pause` is not counted.
+public final class ConfigLimit {
+    private static final int CHARACTERS_MAX = 500_000;
+    private static final int VALUES_MAX = 10_000;
+
+    /// The quotes and the separator of a key or a value.
+    private static final int PUNCTUATION = 3;
+
+    private record Size(long characters, long values) {
+        Size plus(Size other) {
+            return new Size(characters + other.characters, values + other.values);
+        }
+    }
+
+    private ConfigLimit() {}
+
+    /// Returns why a change is refused; null if it is not. A configuration that is too large
+    /// already may be changed, unless it grows.
+    public static @Nullable String objection(ConfigDocument before, ConfigDocument after) {
+        Size old = size(before);
+        Size now = size(after);
+        return now.characters > Math.max(CHARACTERS_MAX, old.characters)
+                        || now.values > Math.max(VALUES_MAX, old.values)
+                ? "The configuration would exceed %d characters or %d values"
+                        .formatted(CHARACTERS_MAX, VALUES_MAX)
+                : null;
+    }
+
+    /// Returns about the length of its JSON form.
+    public static long characters(ConfigDocument config) {
+        return size(config).characters;
+    }
+
+    private static Size size(ConfigDocument config) {
+        return size(
+                config.root().entrySet().stream()
+                        .filter(entry -> !entry.getKey().equals("pause"))
+                        .toList());
+    }
+
+    private static Size size(@Nullable Object value) {
+        return switch (value) {
+            case Map<?, ?> map -> size(map.entrySet());
+            case Collection<?> all ->
+                    all.stream()
+                            .map(ConfigLimit::size)
+                            .reduce(new Size(PUNCTUATION, 1), Size::plus);
+            case Map.Entry<?, ?> entry ->
+                    size(entry.getValue())
+                            .plus(
+                                    new Size(
+                                            String.valueOf(entry.getKey()).length() + PUNCTUATION,
+                                            0));
+            case null, default -> new Size(String.valueOf(value).length() + PUNCTUATION, 1);
+        };
+    }
+}

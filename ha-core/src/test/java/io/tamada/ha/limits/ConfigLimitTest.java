@@ -1,0 +1,33 @@
+package io.tamada.ha.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ConfigDocument;
+import java.util.Collections;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ConfigLimitTest {
+    private static ConfigDocument withRules(int count) {
+        String rule = "host tenant_00001 app_00001 10.100.100.0/24 scram-sha-256";
+        return ConfigDocument.of(
+                Map.of("postgresql", Map.of("pg_hba", Collections.nCopies(count, rule))));
+    }
+
+    @Test
+    void fiveThousandAccessRulesFit() {
+        assertThat(ConfigLimit.objection(ConfigDocument.EMPTY, withRules(5_000))).isNull();
+    }
+
+    @Test
+    void oneThatIsTooLargeCanBePausedAndShrunkButCannotGrow() {
+        ConfigDocument large = withRules(12_000);
+
+        assertThat(
+                        ConfigLimit.objection(
+                                large, large.patched(ConfigDocument.of(Map.of("pause", true)))))
+                .isNull();
+        assertThat(ConfigLimit.objection(large, withRules(11_000))).isNull();
+        assertThat(ConfigLimit.objection(large, withRules(12_001))).contains("exceed");
+    }
+}

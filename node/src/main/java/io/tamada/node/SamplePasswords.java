@@ -1,0 +1,23 @@
+package io.tamada.node;
+
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Problem;
+import java.util.List;
+
+/// The alarm for a password that anyone can look up.
+final class SamplePasswords {
+    private static final AlarmCode CODE = AlarmCode.warning("unsafe_password");
+
+    private SamplePasswords() {}
+
+    /// The alarm is published without a login, so it does not name the settings.
+    static List<Problem> problems(LocalConfiguration local) {
+        return local.samplePasswords().isEmpty()
+                ? List.of()
+                : List.of(
+                        CODE.problem(
+                                "a password in the configuration is not safe",
+                                "run tamada --validate-config on this member, and change the passwords that it names"));
+    }
+}

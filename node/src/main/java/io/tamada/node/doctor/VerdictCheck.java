@@ -1,0 +1,67 @@
+package io.tamada.node.doctor;
+
+import io.tamada.dcs.Json;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.time.Deadline;
+import io.tamada.rest.HttpPeerClient;
+import io.tamada.rest.MemberRelay;
+import io.tamada.rest.PeerSettings;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/// Repeats the verdict of this member's running agent, so that the host is never called free of
+/// problems in a cluster that is not healthy.
+final class VerdictCheck implements Check {
+    private static final String NAME = "health";
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    @Override
+    public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
+        ConfigDocument verdict = verdict(context);
+        if (!(verdict.at("reasons") instanceof List<?> reasons)
+                || reasons.isEmpty()
+                || !(reasons.getFirst() instanceof Map<?, ?> first)) {
+            return List.of();
+        }
+
+        Object about = first.get("member") == null ? "cluster" : first.get("member");
+        return List.of(
+                Diagnosis.warning(
+                        NAME,
+                        "the cluster is " + verdict.at("state"),
+                        about + ": " + first.get("message"),
+                        "run tamadactl doctor for all reasons"));
+    }
+
+    /// Returns an empty document if the agent does not run; other checks report why.
+    private static ConfigDocument verdict(DiagnosticContext context) throws InterruptedException {
+        ClusterView view = context.view();
+        MemberStatus own = view == null ? null : view.member(context.local().name());
+        String url = own == null ? null : own.apiUrl();
+        if (url == null) {
+            return ConfigDocument.EMPTY;
+        }
+
+        ConfigDocument local = context.local().document();
+        try (HttpPeerClient client =
+                new HttpPeerClient(
+                        PeerSettings.of(local.section("ctl"), local.section("restapi")))) {
+            return client.forward(
+                                    new Peer(context.local().name(), url),
+                                    "GET",
+                                    "/verdict",
+                                    null,
+                                    Deadline.after(context.time(), TIMEOUT))
+                            instanceof MemberRelay.Reply.Answered(_, _, String text)
+                    ? ConfigDocument.of(Json.parseObject(text))
+                    : ConfigDocument.EMPTY;
+        } catch (IOException | IllegalArgumentException _) {
+            return ConfigDocument.EMPTY;
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.SlotFacts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
+
+/// Finds the slots of a primary that nobody reads, before they reach the size at which
+/// [ServerCondition#SLOTS] reports any slot. A declared slot may have a consumer that runs now and
+/// then, so it is reported only if it is about to fill the disk.
+public final class IdleSlots {
+    private static final Duration IDLE = Duration.ofSeconds(15);
+    private static final long RETAINED_MIN = 128L << 20;
+    private static final Duration FULL_WITHIN = Duration.ofMinutes(10);
+
+    /// A slot that has been inactive at one position, since the WAL ended at `end`.
+    private record Idle(Lsn position, Lsn end, long sinceNanos) {}
+
+    private Map<String, Idle> idle = Map.of();
+    private volatile List<Problem> problems = List.of();
+
+    /// Called by one thread at a time.
+    ///
+    /// @param freeBytes the free space for WAL; asked only if a slot is suspect
+    public void update(
+            LocalPostgres seen,
+            BiPredicate<String, SlotFacts> declared,
+            LongSupplier freeBytes,
+            long nowNanos) {
+        if (seen instanceof LocalPostgres.Unresponsive) {
+            return;
+        }
+
+        Map<String, Idle> next = new HashMap<>();
+        List<Problem> found = new ArrayList<>();
+        if (seen instanceof LocalPostgres.Primary primary) {
+            primary.server()
+                    .slots()
+                    .forEach((name, slot) -> {
+                        Lsn position = slot.position();
+                        if (slot.active() || slot.lost() || position == null) {
+                            return;
+                        }
+
+                        Idle before = idle.get(name);
+                        Idle since =
+                                before != null && before.position().equals(position)
+                                        ? before
+                                        : new Idle(position, primary.position(), nowNanos);
+                        next.put(name, since);
+                        long nanos = nowNanos - since.sinceNanos();
+                        if (nanos < IDLE.toNanos()
+                                || primary.position().minus(position) < RETAINED_MIN) {
+                            return;
+                        }
+
+                        if (!declared.test(name, slot)) {
+                            found.add(problem(name, "is not in the configuration"));
+                        } else if (primary.position().minus(since.end())
+                                        * ((double) FULL_WITHIN.toNanos() / nanos)
+                                > freeBytes.getAsLong()) {
+                            found.add(problem(name, "would fill the disk within ten minutes"));
+                        }
+                    });
+        }
+        idle = next;
+        problems = List.copyOf(found);
+    }
+
+    private static Problem problem(String slot, String why) {
+        return AlarmCode.SLOT_RETAINS_WAL.problem(
+                "replication slot %s has no consumer, retains WAL and %s".formatted(slot, why),
+                "start its consumer, or drop it with pg_drop_replication_slot()");
+    }
+
+    public List<Problem> problems() {
+        return problems;
+    }
+}
