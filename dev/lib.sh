@@ -120,18 +120,22 @@ require_mirror() {
     [ -n "$mirror" ] || fail "no Debian mirror found in this host's package sources; add one and run apt-get update"
 }
 
-# Exports TAMADA_NEW_BIN_DIR, the programs to upgrade to: an installed PostgreSQL 18, or one that is unpacked where the members' user
-# can read it, because it cannot be moved. Call find_member_user first.
+# Exports TAMADA_NEW_BIN_DIR, the programs to upgrade to: installed ones, or ones that are unpacked where the members' user can
+# read them. A schema may not load into a minor release that is older than its source. Version 17 comes from Debian's stable
+# release, which gets its updates when the host does.
 require_newer_postgresql() {
-    local bin=usr/lib/postgresql/18/bin servers=${TAMADA_SERVERS:-$HOME/.cache/tamada/servers}
+    local servers=${TAMADA_SERVERS:-$HOME/.cache/tamada/servers} major bin
+    major=$(postgres --version | grep -oP '\(PostgreSQL\) \K\d+')
+    major=$((major < 17 ? 17 : major + 1))
+    bin=usr/lib/postgresql/$major/bin
     if [ -z "${TAMADA_NEW_BIN_DIR:-}" ] && [ -x "/$bin/pg_upgrade" ]; then
         TAMADA_NEW_BIN_DIR=/$bin
     elif [ -z "${TAMADA_NEW_BIN_DIR:-}" ]; then
         [ -z "$user" ] || servers=/var/cache/tamada/servers
         require_package_lists
-        (umask 022 && TAMADA_SERVERS=$servers "$repository/dev/servers/install" postgresql-18) ||
-            fail "cannot unpack PostgreSQL 18; set TAMADA_NEW_BIN_DIR to the programs of a later major version"
-        TAMADA_NEW_BIN_DIR=$servers/postgresql-18/$bin
+        (umask 022 && TAMADA_SERVERS=$servers "$repository/dev/servers/install" "postgresql-$major") ||
+            fail "cannot unpack PostgreSQL $major; set TAMADA_NEW_BIN_DIR to the programs of a later major version"
+        TAMADA_NEW_BIN_DIR=$servers/postgresql-$major/$bin
     fi
     export TAMADA_NEW_BIN_DIR
 }
@@ -194,11 +198,13 @@ require_postgresql() {
 # listed in the test report. TAMADA_TIER, which ./check sets, leaves out those that only a higher tier needs.
 require_servers() {
     export TAMADA_SERVERS=${TAMADA_SERVERS:-$HOME/.cache/tamada/servers}
-    local servers=(etcd patroni)
+    local servers=(etcd patroni postgresql-current)
     [ "${TAMADA_TIER:-}" = quick ] ||
-        servers+=(etcd-3.5 strace consul kubernetes postgresql-{9.6,{10..14},16,17,18} barman pgbackrest pgbouncer{,-current} keepalived vip-manager prometheus)
+        servers+=(etcd-3.5 strace consul kubernetes postgresql-{9.6,{10..14},16,17,18,19} barman pgbackrest pgbouncer{,-current} keepalived vip-manager prometheus)
     "$repository/dev/servers/install" "${servers[@]}" ||
         say "Tests that need the missing servers are skipped." >&2
+    [ ! -x "$TAMADA_SERVERS/postgresql-current/bin/postgres" ] || PATH=$(readlink -f "$TAMADA_SERVERS/postgresql-current/bin"):$PATH
+    say "The tests use $(postgres --version)" >&2
 }
 
 # Sets `etcd` to the executable that the tests use, unpacking it if necessary. Falls back to the one on the PATH.

@@ -40,11 +40,13 @@ module io.tamada.ha {
             io.tamada.dcs,
             io.tamada.node,
             io.tamada.pg,
+            io.tamada.rest,
             io.tamada.simulator;
     exports io.tamada.ha.limits to
             io.tamada.client,
             io.tamada.configuration,
             io.tamada.node,
+            io.tamada.pg,
             io.tamada.rest;
 
     uses io.tamada.ha.dcs.DcsProvider;

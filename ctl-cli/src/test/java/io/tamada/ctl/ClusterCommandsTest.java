@@ -113,6 +113,12 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void aRefusedPauseFailsWithStrictExit() {
+        bench.members.answer("PATCH /config", 413, "too large");
+        assertThat(bench.run("--strict-exit pause").code()).isEqualTo(3);
+    }
+
+    @Test
     void pauseThatIsRefusedOrUnheardSaysSo() {
         bench.members.answer("PATCH /config", 401, "no auth header received");
         assertThat(bench.run("pause").out())

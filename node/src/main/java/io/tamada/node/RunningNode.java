@@ -343,6 +343,7 @@ final class RunningNode implements HostProgram {
     public Map<String, Object> upgradeFacts() throws InterruptedException {
         String binDir = UpgradedPrograms.instead(live.given());
         Map<String, Object> facts = new TreeMap<>(postgres.offer(agent.status()).document());
+        facts.putAll(postgres.space());
         if (binDir != null) {
             facts.put("bin_dir", binDir);
         }

@@ -74,7 +74,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
     @Tag("full")
     @ParameterizedTest
-    @ValueSource(strings = {"9.6", "10", "11", "12", "13", "14", "16", "17", "18"})
+    @ValueSource(strings = {"9.6", "10", "11", "12", "13", "14", "16", "17", "18", "19"})
     void onEveryVersion(String major) throws IOException {
         Map<String, Object> settings = new HashMap<>(UnpackedServer.settings(major));
         severalMistakesAtOnce(running(settings));

@@ -112,6 +112,7 @@ class ServerEventsTest extends ServerFixture {
 
         assertThat(one.run(new PostgresTask.StartPrimary(TestServer.PATIENCE)))
                 .isInstanceOf(TaskResult.Failed.class);
+        one.manager.announceRole(false);
 
         TestServer.awaitTrue(
                 "on_role_change", () -> lines(log).contains("on_role_change demoted test"));

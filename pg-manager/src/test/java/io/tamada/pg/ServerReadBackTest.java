@@ -60,7 +60,7 @@ class ServerReadBackTest extends ServerFixture {
 
     @ParameterizedTest
     @Tag("full")
-    @ValueSource(strings = {"10", "18"})
+    @ValueSource(strings = {"10", "18", "19"})
     void theSameOnOtherVersions(String major) throws IOException {
         notInEffect(UnpackedServer.settings(major));
     }

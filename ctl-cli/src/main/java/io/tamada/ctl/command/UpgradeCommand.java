@@ -76,6 +76,11 @@ final class UpgradeCommand extends CtlCommand {
                     "With --rollback or --finish after a pause: you have made sure that the servers of absent members are stopped.")
     private boolean assumeStopped;
 
+    @Option(
+            names = "--ignore-schema-errors",
+            description = "With --force: upgrade although the schema has failed its trial.")
+    private boolean ignoreSchemaErrors;
+
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
@@ -159,6 +164,13 @@ final class UpgradeCommand extends CtlCommand {
         if (check) {
             return Outcome.DONE;
         }
+        if (force && upgrade.hasSchemaErrors() && !ignoreSchemaErrors) {
+            return report(
+                    new OperationResult(
+                            Outcome.REFUSED,
+                            "The schema has failed its trial; nothing was changed. Add --ignore-schema-errors to stop the primary and try anyway"));
+        }
+
         confirm("Clients are not served while pg_upgrade runs. Upgrade now?");
         return report(upgrade.start());
     }

@@ -31,7 +31,8 @@ final class Promises implements SegmentLog.End {
         static final Vote NONE = new Vote(0, 0);
 
         static Vote of(long term, PeerId candidate) {
-            return new Vote(term, candidate.isEmpty() ? 0 : candidate.toString().hashCode() | 1);
+            return new Vote(
+                    term, candidate.isEmpty() ? 0 : candidate.toString().hashCode() << 1 | 1);
         }
 
         boolean includes(Vote earlier) {

@@ -113,6 +113,8 @@ class LostFilesTest {
     @Test
     void theLossOfTheLogIsNoticedInADirectoryOfAnEarlierRelease() throws Exception {
         try (RaftGroup group = RaftGroup.quick(RaftGroup.freeAddresses(1), folder)) {
+            Eventually.await(
+                    "the group's ID", () -> Files.exists(group.directory(0).resolve("group-id")));
             group.stop(0);
             Files.delete(group.directory(0).resolve("promised"));
             Files.delete(group.firstSegment(0));
@@ -138,7 +140,7 @@ class LostFilesTest {
                     "the alarm",
                     () -> {
                         assertThat(group.store(1).range(in(1))).isInstanceOf(Range.Unknown.class);
-                        return group.store(2).problems().stream()
+                        return group.node(2).problems().stream()
                                 .anyMatch(problem ->
                                         problem.code().id().equals("dcs_voter_without_data"));
                     });
@@ -146,7 +148,7 @@ class LostFilesTest {
             group.start(0);
             RaftGroup.await("it votes again", group.node(2)::votes);
             assertThat(keys(group, 2)).contains("acknowledged");
-            assertThat(group.store(2).problems()).isEmpty();
+            assertThat(group.node(2).problems()).isEmpty();
         }
     }
 

@@ -87,6 +87,34 @@ class UpgradeTest {
         assertThat(fixture.leader.query("SHOW work_mem")).isEqualTo("7MB");
     }
 
+    @Test
+    @Tag("full")
+    void aClusterGoesFrom18To19AndThenFailsOverAndRewinds() throws Exception {
+        UpgradeFixture fixture =
+                start(
+                        18,
+                        "{postgresql: {parameters: {max_locks_per_transaction: 100}}}",
+                        UpgradeFixture.Layout.PLAIN);
+        Cluster cluster = fixture.cluster;
+        upgradeAndFinish(fixture, 19);
+        cluster.awaitHealthy();
+        Member former = cluster.awaitPrimary();
+        assertThat(former.query("SHOW max_locks_per_transaction")).isEqualTo("200");
+
+        List<Member> others = cluster.membersExcept(former);
+        others.forEach(Member::stop);
+        former.query("CREATE TABLE diverged AS SELECT 1");
+        former.killHost();
+        for (Member other : others) {
+            other.start();
+        }
+        cluster.awaitPrimaryAmong(others);
+        former.start();
+        cluster.awaitHealthy();
+        assertThat(former.log()).contains("pg_rewind");
+        assertThat(former.query("SELECT to_regclass('diverged') IS NULL")).isEqualTo("t");
+    }
+
     private static void upgradeAndFinish(UpgradeFixture fixture, int version) throws Exception {
         Cluster cluster = fixture.cluster;
         Object linkedFile = tableFile(fixture.linked);
@@ -282,10 +310,10 @@ class UpgradeTest {
 
         Procedure page =
                 new Procedure("upgrades.md", "Upgrade PostgreSQL: major version")
-                        .where("/usr/lib/postgresql/18/bin", programs(18));
-        assertThat(page.runNext("--check", leader)).contains("from version 15 to 18");
+                        .where("/usr/lib/postgresql/18/bin", programs(17));
+        assertThat(page.runNext("--check", leader)).contains("from version 15 to 17");
         assertThat(page.answering("y\n").runNext("--bin-dir", leader))
-                .contains("Upgraded to version 18");
+                .contains("Upgraded to version 17");
         assertThat(page.runNext("--status", leader)).contains("held on the old version");
         assertThat(page.answering("y\n").runNext("--finish", leader)).contains("is finished");
         page.ends();
@@ -293,6 +321,46 @@ class UpgradeTest {
         cluster.awaitHealthy();
         clients.forEach(PooledClient::awaitCommit);
         assertThat(clients).allSatisfy(client -> assertThat(client.errors()).isEmpty());
+    }
+
+    @Test
+    @Tag("full")
+    void aSlotOnAnotherPluginPassesTheCheck() throws Exception {
+        UpgradeFixture fixture =
+                start(
+                        17,
+                        "{ignore_slots: [{name: feed}], postgresql: {parameters: {wal_level: logical, output_plugin_libraries: 'pgoutput, \"$libdir/test_decoding\"'}}}",
+                        UpgradeFixture.Layout.PLAIN);
+        fixture.leader.query(
+                "SELECT pg_create_logical_replication_slot('feed', '$libdir/test_decoding')");
+
+        assertThat(
+                        fixture.cluster
+                                .control(
+                                        "",
+                                        "upgrade",
+                                        "--bin-dir",
+                                        programs(18).toString(),
+                                        "--check")
+                                .out())
+                .contains("feed has no consumer")
+                .doesNotContain("output_plugin_libraries");
+    }
+
+    @Test
+    @Tag("full")
+    void forceAloneDoesNotOverrideASchemaThatFailsItsTrial() throws Exception {
+        UpgradeFixture fixture = start(15, "{}", UpgradeFixture.Layout.PLAIN);
+        fixture.leader.query("CREATE VIEW stale AS SELECT checkpoints_timed FROM pg_stat_bgwriter");
+        String started = fixture.leader.startTime();
+
+        Software.Result result =
+                fixture.cluster.control(
+                        "", "upgrade", "--bin-dir", programs(17).toString(), "--force");
+
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.out()).contains("--ignore-schema-errors");
+        assertThat(fixture.leader.startTime()).isEqualTo(started);
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// What a member has found out about an upgrade: the response to `POST /upgrade`.
 ///
@@ -37,7 +38,15 @@ public record MemberCheck(
     /// One finding.
     ///
     /// @param blocks whether it prevents the upgrade
-    public record Remark(boolean blocks, String says, String advice) {}
+    /// @param code for a finding that a program acts on; otherwise empty
+    public record Remark(boolean blocks, String says, String advice, String code) {
+        /// The schema has failed its trial.
+        public static final String SCHEMA = "schema_trial_failed";
+
+        public Remark(boolean blocks, String says, String advice) {
+            this(blocks, says, advice, "");
+        }
+    }
 
     public MemberCheck {
         remarks = List.copyOf(remarks);
@@ -75,7 +84,9 @@ public record MemberCheck(
                                                         "says",
                                                         each.says(),
                                                         "advice",
-                                                        each.advice()))
+                                                        each.advice(),
+                                                        "code",
+                                                        each.code()))
                                         .toList()));
         out.put("sync_count", sync.count());
         out.put("sync_standbys", sync.standbys());
@@ -93,7 +104,8 @@ public record MemberCheck(
                         new Remark(
                                 !Boolean.FALSE.equals(fields.get("blocks")),
                                 String.valueOf(fields.get("says")),
-                                String.valueOf(fields.get("advice"))));
+                                String.valueOf(fields.get("advice")),
+                                Objects.toString(fields.get("code"), "")));
             }
         }
         return new MemberCheck(

@@ -2,6 +2,7 @@ package io.tamada.ha.upgrade;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.upgrade.DataOffer.Copy;
@@ -279,5 +280,35 @@ public record UpgradeCommands(
                                 name -> Objects.requireNonNull(version.apply(offer(name))),
                                 Copy.ORDER))
                 .orElse(null);
+    }
+
+    /// Returns why a change of the configuration is refused; null if it is not. A pause starts no
+    /// server, and in strict mode no commit returns until a standby has been started.
+    public static @Nullable String pauseObjection(
+            ClusterView view, ConfigDocument before, ConfigDocument after) {
+        ClusterSettings wanted = ClusterSettings.of(after);
+        UpgradeRecord record = UpgradeCodec.decode(view);
+        if (record == null
+                || !wanted.paused()
+                || ClusterSettings.of(before).paused()
+                || !wanted.replication().isStrict()) {
+            return null;
+        }
+
+        boolean stopped =
+                switch (record.phase()) {
+                    case STOPPING, CONVERTING, OPENING -> true;
+                    case UPGRADED -> {
+                        List<MemberName> linking = record.plan().with(Role.LINK);
+                        yield linking.stream().anyMatch(name -> view.member(name) != null)
+                                && linking.stream()
+                                        .allMatch(
+                                                name -> record.progressOf(name).isBeforeUpgrade());
+                    }
+                    case PREPARING, FINISHED, REVERTING, RESUMING, ROLLED_BACK -> false;
+                };
+        return stopped
+                ? "A major upgrade has stopped the standbys, so a pause would block all commits; wait for it, or run tamadactl upgrade --rollback"
+                : null;
     }
 }

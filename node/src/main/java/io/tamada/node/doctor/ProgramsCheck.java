@@ -1,5 +1,6 @@
 package io.tamada.node.doctor;
 
+import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.model.Values;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +49,19 @@ final class ProgramsCheck implements Check {
                             "versions before PostgreSQL 12 configure recovery differently and are not supported",
                             "upgrade to a supported version"));
         }
+        if (version.getAsInt() > PostgresVersions.NEWEST) {
+            found.add(
+                    Diagnosis.warning(
+                            NAME,
+                            server
+                                    + " is PostgreSQL "
+                                    + version.getAsInt()
+                                    + ", and this release knows versions up to "
+                                    + PostgresVersions.NEWEST,
+                            "it has not been tested with this version, and refuses a major upgrade to it",
+                            "upgrade Tamada"));
+        }
+
         for (String name : List.of("pg_ctl", "initdb", "pg_controldata", "pg_basebackup")) {
             same(programs, name, server, version.getAsInt(), found);
         }

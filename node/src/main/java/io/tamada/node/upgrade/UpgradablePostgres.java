@@ -22,6 +22,7 @@ import io.tamada.pg.upgrade.LocalUpgrade;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -161,6 +162,11 @@ public final class UpgradablePostgres extends RelayedPostgres implements Upgrade
                 leader == null || leader.name().equals(status.member().name())
                         ? null
                         : leader.connUrl());
+    }
+
+    /// See [LocalUpgrade#space].
+    public Map<String, Object> space() {
+        return disk.space();
     }
 
     /// Returns the step of the check in progress; null for none.

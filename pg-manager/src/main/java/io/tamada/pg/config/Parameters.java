@@ -1,5 +1,6 @@
 package io.tamada.pg.config;
 
+import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Values;
@@ -121,6 +122,7 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
             PgVersion version,
             List<String> problems) {
         for (ControlledParameter controlled : ControlledParameter.values()) {
+            String fallback = fallback(controlled, version);
             String value = p.get(controlled.parameter);
             String problem = value == null ? null : controlled.problem(value);
             if (problem != null && !controlled.isFixed()) {
@@ -132,10 +134,10 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
                                 + "' is not "
                                 + problem
                                 + ": using "
-                                + controlled.fallback);
+                                + fallback);
             }
             if (value == null || problem != null) {
-                p.put(controlled.parameter, controlled.fallback);
+                p.put(controlled.parameter, fallback);
             }
         }
         p.put("listen_addresses", settings.listen.host());
@@ -147,6 +149,13 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
                 (_, level) ->
                         !"logical".equals(level) ? (modern ? "replica" : "hot_standby") : level);
         p.remove(version.atLeast(130_000) ? "wal_keep_segments" : "wal_keep_size");
+    }
+
+    private static String fallback(ControlledParameter controlled, PgVersion version) {
+        return controlled == ControlledParameter.MAX_LOCKS_PER_TRANSACTION
+                        && version.atLeast(PostgresVersions.HALVED_LOCKS * 10_000)
+                ? "128"
+                : controlled.fallback;
     }
 
     /// Converts between `wal_keep_segments` and its successor `wal_keep_size`, so that either works

@@ -225,14 +225,29 @@ public final class SqlProbe {
             current_setting('synchronous_commit') AS sync_commit,
             NOT r.standby AND %s AS async_defaults,
             %s AS conninfo, %s AS archive,
-            w.pid AS receiver_pid, w.status AS receiver_status, w.received_tli,
+            w.pid AS receiver_pid, %s AS receiver_status, w.received_tli,
             w.latest_end_lsn::text AS latest_end_lsn
         FROM (SELECT pg_is_in_recovery() AS standby) r
             CROSS JOIN pg_control_system() s CROSS JOIN pg_control_checkpoint() c
             LEFT JOIN pg_stat_wal_receiver w ON true\
         """
-                .formatted(written, replayedAll, CommitDurability.HAS_DEFAULTS, conninfo, archive);
+                .formatted(
+                        written,
+                        replayedAll,
+                        CommitDurability.HAS_DEFAULTS,
+                        conninfo,
+                        archive,
+                        RECEIVER_STATUS);
     }
+
+    /// A receiver calls itself `streaming` while it connects. Since the minor releases of late 2026
+    /// it also does while it waits for an upstream that is behind it, as a diverged standby does
+    /// for ever.
+    private static final String RECEIVER_STATUS =
+"""
+CASE WHEN (SELECT lower(wait_event) FROM pg_stat_get_activity(w.pid) WHERE w.pid IS NOT NULL)
+    IN ('libpqwalreceiverconnect', 'walreceiverupstreamcatchup') THEN 'connecting' ELSE w.status END\
+""";
 
     private static final String SENDERS =
             """

@@ -27,6 +27,25 @@ public final class Checkpoint {
     /// @return false if the checkpoint failed or the wait ended early
     public static boolean run(Sql.Target target, @Nullable Duration atMost, BooleanSupplier giveUp)
             throws InterruptedException {
+        return run(target, "CHECKPOINT", atMost, giveUp);
+    }
+
+    /// Like [#run], and also writes unlogged tables where the server can, as a shutdown must.
+    static boolean beforeShutdown(
+            PostgresInstance instance, @Nullable Duration atMost, BooleanSupplier giveUp)
+            throws InterruptedException {
+        return run(
+                instance.local(),
+                instance.data.version().atLeast(190_000)
+                        ? "CHECKPOINT (FLUSH_UNLOGGED)"
+                        : "CHECKPOINT",
+                atMost,
+                giveUp);
+    }
+
+    private static boolean run(
+            Sql.Target target, String statement, @Nullable Duration atMost, BooleanSupplier giveUp)
+            throws InterruptedException {
         Duration limit = Objects.requireNonNullElse(atMost, TIMEOUT_MAX);
         long end = System.nanoTime() + limit.toNanos();
         Connection connection;
@@ -38,7 +57,9 @@ public final class Checkpoint {
         // Use a separate thread, because a driver call cannot be interrupted.
         AtomicBoolean done = new AtomicBoolean();
         Thread worker =
-                Thread.ofVirtual().name("checkpoint").start(() -> done.set(execute(connection)));
+                Thread.ofVirtual()
+                        .name("checkpoint")
+                        .start(() -> done.set(execute(connection, statement)));
         try {
             while (!worker.join(POLL)) {
                 if (System.nanoTime() - end >= 0 || giveUp.getAsBoolean()) {
@@ -53,9 +74,9 @@ public final class Checkpoint {
         }
     }
 
-    private static boolean execute(Connection connection) {
+    private static boolean execute(Connection connection, String statement) {
         try {
-            Sql.execute(connection, "CHECKPOINT");
+            Sql.execute(connection, statement);
             return true;
         } catch (SQLException e) {
             return failed(e);

@@ -42,7 +42,7 @@ final class Promotion {
 SELECT pg_terminate_backend(pid) FROM pg_stat_activity
 WHERE backend_type = 'client backend' AND xact_start IS NOT NULL AND pid <> pg_backend_pid()
 AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
-AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin')))\
+AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin', 'Buffer')))\
 """;
 
     private final TimeSource time;

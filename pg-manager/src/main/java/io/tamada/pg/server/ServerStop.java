@@ -157,8 +157,8 @@ public final class ServerStop {
         for (int round = 0; round < CHECKPOINTS_MAX; round++) {
             long started = time.nanos();
             boolean done =
-                    Checkpoint.run(
-                            instance.local(),
+                    Checkpoint.beforeShutdown(
+                            instance,
                             by == null ? null : by.remaining(),
                             () -> meter.hasStalledFor(ShutdownWatch.stallLimit(instance)));
             long took = time.nanos() - started;

@@ -18,7 +18,7 @@ public final class LocalWal {
     private static final String HOLDS_BACK =
             """
             SELECT pg_is_wal_replay_paused() OR EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
-              AND (wait_event ~ '^Recovery(ApplyDelay|Pause|Conflict)' OR wait_event_type IN ('Lock', 'BufferPin')))\
+              AND (wait_event ~ '^Recovery(ApplyDelay|Pause|Conflict)' OR wait_event_type IN ('Lock', 'BufferPin', 'Buffer')))\
             """;
 
     /// The offset of `xlp_pageaddr` in a page header.

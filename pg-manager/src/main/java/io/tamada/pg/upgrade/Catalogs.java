@@ -189,6 +189,15 @@ final class Catalogs {
                 PosixFilePermissions.asFileAttribute(DurableFiles.permissionsIn(old)));
     }
 
+    /// Returns the WAL segment from which a standby with this file must replay.
+    static String firstSegment(Path file) throws IOException {
+        try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
+            String _ = in.readUTF();
+            String _ = in.readUTF();
+            return in.readUTF();
+        }
+    }
+
     // ---- on a standby
 
     /// Fills the new directory from the file in it. The old data is not changed.

@@ -221,6 +221,16 @@ public final class LocalUpgrade {
         }
     }
 
+    /// Returns this member's free space, and what a clone of it needs if a held standby cannot keep
+    /// its table files; nothing if that is unknown.
+    public Map<String, Object> space() {
+        try {
+            return Files.isDirectory(root) ? CloneSpace.of(root) : Map.of();
+        } catch (IOException _) {
+            return Map.of();
+        }
+    }
+
     /// Returns the step of the check in progress; null for none.
     public @Nullable String checking() {
         return checking;
@@ -244,6 +254,7 @@ public final class LocalUpgrade {
         try (Connection connection = Sql.open(instance.local().withTimeout(Queries.TIMEOUT))) {
             work.installUser(
                     NewCluster.create(
+                            instance,
                             connection,
                             plan.to(),
                             work.data().next(),

@@ -1,7 +1,11 @@
 package io.tamada.pg.upgrade;
 
+import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.config.ConfigFiles;
+import io.tamada.pg.process.Command;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +14,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the empty cluster that `pg_upgrade` fills, with the properties of the running one.
@@ -30,6 +37,10 @@ final class NewCluster {
                     "wal_level",
                     "wal_log_hints");
 
+    /// `pg_upgrade` checks these in the new cluster. Not every version or minor release has them.
+    private static final List<String> IF_KNOWN =
+            List.of("max_active_replication_origins", "output_plugin_libraries");
+
     private NewCluster() {}
 
     /// Runs `initdb` in the parent of the new directory.
@@ -38,6 +49,7 @@ final class NewCluster {
     /// @param wal null to keep the WAL inside the data directory
     /// @return the role that owns the system catalogs
     static String create(
+            PostgresInstance instance,
             Connection old,
             UpgradeRecord.Programs programs,
             Path data,
@@ -83,14 +95,49 @@ final class NewCluster {
                         .plus(options)
                         .in(data.resolveSibling(".")));
         StringBuilder lines = new StringBuilder();
-        for (String name : SHARED) {
-            lines.append(name)
-                    .append(" = ")
-                    .append(ConfigFiles.quoted(setting(old, name)))
-                    .append('\n');
-        }
+        parameters(instance, old, programs, data)
+                .forEach((name, value) ->
+                        lines.append(name)
+                                .append(" = ")
+                                .append(ConfigFiles.quoted(value))
+                                .append('\n'));
         Files.writeString(data.resolve("postgresql.conf"), lines, StandardOpenOption.APPEND);
         return user;
+    }
+
+    private static Map<String, String> parameters(
+            PostgresInstance instance, Connection old, UpgradeRecord.Programs programs, Path data)
+            throws SQLException, InterruptedException {
+        Map<String, String> values = new TreeMap<>();
+        for (String name : SHARED) {
+            values.put(name, setting(old, name));
+        }
+        if (PostgresVersions.halvesLocks(
+                Installation.major(instance.data.version()), programs.version())) {
+            values.compute(
+                    "max_locks_per_transaction",
+                    (_, locks) -> Long.toString(2 * Long.parseLong(locks)));
+        }
+
+        Map<String, String> configured =
+                Objects.requireNonNullElse(instance.settings.parameters.base(), Map.of());
+        for (String name : IF_KNOWN) {
+            String value = Sql.one(old, "SELECT current_setting('" + name + "', true)");
+            if (value == null) {
+                value = configured.get(name);
+            }
+            if (value == null && name.equals("max_active_replication_origins")) {
+                // Before version 18 the slots' limit also limits the origins.
+                value = values.get("max_replication_slots");
+            }
+            Command probe =
+                    new Installation(Path.of(programs.binDir()))
+                            .command("postgres", "-D", data.toString(), "-C", name);
+            if (value != null && Installation.attempt(probe).succeeded()) {
+                values.put(name, value);
+            }
+        }
+        return values;
     }
 
     static String setting(Connection connection, String name) throws SQLException {

@@ -1,5 +1,6 @@
 package io.tamada.pg.upgrade;
 
+import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.upgrade.MemberCheck;
 import io.tamada.ha.upgrade.MemberCheck.Remark;
@@ -42,8 +43,6 @@ final class UpgradeCheck {
 
     /// Earlier versions of `pg_upgrade` rename the table files.
     private static final int OLDEST_TARGET = 15;
-
-    private static final int NEWEST_TARGET = 18;
 
     private static final List<String> PROGRAMS =
             List.of(
@@ -118,6 +117,7 @@ final class UpgradeCheck {
                         }
                         space = storage.checkSpace(server, !whyClone.isEmpty());
                         checkArchiver(server, leaderUrl == null);
+                        checkEncryption(server);
                         if (runnable) {
                             attempt(
                                     "a cluster of the new version cannot be created",
@@ -185,10 +185,10 @@ final class UpgradeCheck {
                                     + " has version "
                                     + to,
                     "name the programs of a later major version");
-        } else if (from < OLDEST_SOURCE || to < OLDEST_TARGET || to > NEWEST_TARGET) {
+        } else if (from < OLDEST_SOURCE || to < OLDEST_TARGET || to > PostgresVersions.NEWEST) {
             problem(
                     "upgrades are supported from version %d or later to versions %d to %d"
-                            .formatted(OLDEST_SOURCE, OLDEST_TARGET, NEWEST_TARGET),
+                            .formatted(OLDEST_SOURCE, OLDEST_TARGET, PostgresVersions.NEWEST),
                     MANUALLY);
         }
         if (old.version() != from) {
@@ -290,6 +290,15 @@ final class UpgradeCheck {
         }
     }
 
+    /// Percona documents that plain `pg_upgrade` corrupts such a cluster.
+    private void checkEncryption(Connection server) throws SQLException {
+        if (NewCluster.setting(server, "shared_preload_libraries").contains("pg_tde")) {
+            problem(
+                    "the cluster uses pg_tde, whose encrypted data pg_upgrade would corrupt",
+                    "use the upgrade procedure of pg_tde");
+        }
+    }
+
     /// Nothing would deliver these files once the system identifier has changed.
     private void checkSpool() throws IOException, InterruptedException {
         int waiting = Spool.of(instance).size();
@@ -356,7 +365,7 @@ final class UpgradeCheck {
         Path next = Trees.create(scratch(data), data.path()).resolve("new");
         Path sockets = Files.createTempDirectory("tamada-");
         try {
-            String user = NewCluster.create(server, target(), next, null, false);
+            String user = NewCluster.create(instance, server, target(), next, null, false);
             progress.accept("checking the extensions");
             attempt(
                     "the extensions cannot be checked",
@@ -410,9 +419,12 @@ final class UpgradeCheck {
             errors.add(Errors.text(e));
         }
         errors.forEach(error ->
-                warning(
-                        "the schema did not load into version " + to + ": " + error,
-                        "install the current minor release of the new version, or change or drop that object; otherwise the upgrade probably fails and is rolled back"));
+                remarks.add(
+                        new Remark(
+                                false,
+                                "the schema did not load into version " + to + ": " + error,
+                                "install the current minor release of the new version, or change or drop that object; otherwise the upgrade probably fails and is rolled back",
+                                Remark.SCHEMA)));
     }
 
     private void checkExtensions(Path sockets, String user) throws SQLException {

@@ -13,6 +13,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.upgrade.UpgradeCommands;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;
@@ -58,19 +59,19 @@ public final class ConfigEndpoint {
                         case ReadResult.Unknown(String problem) ->
                                 StoreCommands.unreachable(problem);
                         case ReadResult.Seen(ClusterView view) ->
-                                patch(request, view.config(), ConfigDocument.of(patch));
+                                patch(request, view, ConfigDocument.of(patch));
                     };
         };
     }
 
-    private Response patch(
-            Request request, @Nullable Versioned<ConfigDocument> current, ConfigDocument patch)
+    private Response patch(Request request, ClusterView view, ConfigDocument patch)
             throws InterruptedException {
+        Versioned<ConfigDocument> current = view.config();
         if (current == null) {
             return Response.text(503, "There is no valid configuration in the DCS");
         }
         ConfigDocument patched = current.value().patched(patch);
-        Response precheck = precheck(request, current.value(), patched);
+        Response precheck = precheck(request, view, patched);
         if (precheck != null) {
             return precheck;
         }
@@ -104,7 +105,14 @@ public final class ConfigEndpoint {
     /// Returns the response that needs no write: a validation error or the result of a dry run.
     /// Returns null if the change must be written.
     private static @Nullable Response precheck(
-            Request request, ConfigDocument before, ConfigDocument after) {
+            Request request, ClusterView view, ConfigDocument after) {
+        ConfigDocument before =
+                view.config() == null ? ConfigDocument.EMPTY : view.config().value();
+        String untimely = UpgradeCommands.pauseObjection(view, before, after);
+        if (untimely != null) {
+            return Response.text(409, untimely);
+        }
+
         String tooLarge = ConfigLimit.objection(before, after);
         if (tooLarge != null) {
             return Response.text(413, tooLarge + "; nothing was changed");
@@ -134,11 +142,7 @@ public final class ConfigEndpoint {
 
     private Response replace(Request request, ClusterView view, ConfigDocument wanted)
             throws InterruptedException {
-        Response precheck =
-                precheck(
-                        request,
-                        view.config() == null ? ConfigDocument.EMPTY : view.config().value(),
-                        wanted);
+        Response precheck = precheck(request, view, wanted);
         if (precheck != null) {
             return precheck;
         }

@@ -13,6 +13,7 @@ import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.upgrade.UpgradeCommands;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -67,6 +68,11 @@ public record ConfigEdit(ClusterDcs dcs) {
         String tooLarge = ConfigLimit.objection(stored.value(), after);
         if (tooLarge != null) {
             throw new InvalidRequest(tooLarge + "; nothing was changed");
+        }
+
+        String untimely = UpgradeCommands.pauseObjection(dcs.read().view(), stored.value(), after);
+        if (untimely != null) {
+            throw new InvalidRequest(untimely);
         }
 
         return switch (dcs.write(new DcsEntry.Config(after), Precondition.at(stored.revision()))) {

@@ -10,12 +10,15 @@ import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.InvalidRequest;
 import io.tamada.client.internal.RestReply;
+import io.tamada.client.internal.Sizes;
+import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Versioned;
 import io.tamada.ha.upgrade.DataOffer;
 import io.tamada.ha.upgrade.UpgradeCodec;
 import io.tamada.ha.upgrade.UpgradeCommands;
@@ -31,6 +34,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -89,6 +93,11 @@ public final class MajorUpgrade {
         return planning.summary();
     }
 
+    /// Whether the schema has failed its trial in the last [#check].
+    public boolean hasSchemaErrors() {
+        return Objects.requireNonNull(planner).hasSchemaErrors();
+    }
+
     /// Hands the plan of the last [#check] to the agents, and waits for them.
     public OperationResult start() {
         UpgradePlanner checked = Objects.requireNonNull(planner);
@@ -105,6 +114,23 @@ public final class MajorUpgrade {
             throw new InvalidRequest(
                     "The cluster has changed since the check; run the command again");
         }
+        OptionalLong locks = checked.locks();
+        if (locks.isPresent()) {
+            ConfigEdit edit = new ConfigEdit(access.dcs());
+            Versioned<ConfigDocument> stored = edit.read();
+            ConfigDocument patch =
+                    ConfigDocument.of(
+                            Map.of(
+                                    "postgresql",
+                                    Map.of(
+                                            "parameters",
+                                            Map.of(UpgradePlanner.LOCKS, locks.getAsLong()))));
+            OperationResult raised = edit.write(stored, stored.value().patched(patch));
+            if (raised.outcome() != Outcome.DONE) {
+                return raised;
+            }
+        }
+
         UpgradeRecord record = UpgradeRecord.of(checked.plan(ID.format(access.time().wall())));
         return switch (access.dcs()
                 .write(UpgradeCodec.encode(record), UpgradeCodec.unchanged(now.view()))) {
@@ -282,7 +308,26 @@ public final class MajorUpgrade {
     }
 
     private UpgradeRecord finished(GroupView group, UpgradeRecord record) {
-        return accepted(commands(group, record).finish(assumeStopped));
+        UpgradeRecord next = accepted(commands(group, record).finish(assumeStopped));
+        if (record.phase() == Phase.UPGRADED) {
+            requireRoomForClone(group, record.plan().held());
+        }
+        return next;
+    }
+
+    /// Without the WAL since the upgrade, the held standby is cloned beside its old data.
+    private void requireRoomForClone(GroupView group, @Nullable MemberName name) {
+        MemberStatus held = name == null ? null : group.view().member(name);
+        MemberStatus leader = group.leader();
+        if (held != null
+                && leader != null
+                && facts(access, leader).get("clone_bytes") instanceof Long needed
+                && facts(access, held).get("free_bytes") instanceof Long free
+                && free < needed) {
+            throw new InvalidRequest(
+                    "%s must be cloned, which needs %s beside its old data, but %s are free. Free some space; or stop its agent, run --finish, and move its data away before you start it"
+                            .formatted(name, Sizes.text(needed), Sizes.text(free)));
+        }
     }
 
     private static UpgradeRecord record(GroupView group) {

@@ -7,6 +7,7 @@ import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.Sizes;
 import io.tamada.dcs.Json;
+import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
@@ -14,6 +15,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.Values;
 import io.tamada.ha.upgrade.MemberCheck;
 import io.tamada.ha.upgrade.UpgradeCodec;
 import io.tamada.ha.upgrade.UpgradeRecord;
@@ -24,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Combines what the members have found into a plan. Has no side effects.
 final class UpgradePlanner {
+
+    static final String LOCKS = "max_locks_per_transaction";
 
     private static final String CLUSTER = "cluster";
     private static final String MANUALLY = "use the manual procedure";
@@ -165,6 +170,14 @@ final class UpgradePlanner {
                     "there is no way back once the new primary has started",
                     "take a backup first");
         }
+        locks().ifPresent(locks ->
+                warning(
+                        CLUSTER,
+                        LOCKS
+                                + " will be raised to "
+                                + locks
+                                + ", because the new version needs that for as many locks",
+                        ""));
         standbys.forEach(standby -> checkStandby(standby, ofLeader));
         if (group.settings().replication().isStrict()
                 && standbys.stream()
@@ -310,6 +323,24 @@ final class UpgradePlanner {
                             + ", which can lengthen the write gap",
                     "wait until it has caught up");
         }
+    }
+
+    boolean hasSchemaErrors() {
+        return checks.values().stream()
+                .flatMap(check -> check.remarks().stream())
+                .anyMatch(remark -> remark.code().equals(MemberCheck.Remark.SCHEMA));
+    }
+
+    /// Returns the `max_locks_per_transaction` that keeps the configured capacity; empty if the
+    /// configuration needs no change.
+    OptionalLong locks() {
+        UpgradePlan plan = summary();
+        OptionalLong configured =
+                Values.integer(group.settings().document().at("postgresql", "parameters", LOCKS));
+        return configured.isPresent()
+                        && PostgresVersions.halvesLocks(plan.oldVersion(), plan.newVersion())
+                ? OptionalLong.of(2 * configured.getAsLong())
+                : OptionalLong.empty();
     }
 
     UpgradePlan summary() {

@@ -5,6 +5,7 @@ import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberName;
@@ -80,6 +81,10 @@ final class UpgradeWatch {
                             conclusion(record));
             return true;
         }
+        if (view.config() != null && ClusterSettings.of(view.config().value()).paused()) {
+            return givesUp("the cluster is paused; run tamadactl resume");
+        }
+
         return givesUp(
                 view.members().isEmpty()
                         ? "no agent is running"

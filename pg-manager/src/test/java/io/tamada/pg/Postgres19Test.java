@@ -1,0 +1,14 @@
+package io.tamada.pg;
+
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/// What depends on the version, on PostgreSQL 19.
+@Tag("full")
+class Postgres19Test extends RealPostgresTest {
+
+    @Override
+    Map<String, ?> version() {
+        return UnpackedServer.settings("19");
+    }
+}
