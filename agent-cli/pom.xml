@@ -23,36 +23,31 @@
       <groupId>io.tamada</groupId>
       <artifactId>tamada-node</artifactId>
     </dependency>
-    <!-- Backends are found by ServiceLoader and never named in code; they are optional, so that users of this artifact can choose. -->
+    <!-- Backends are found by ServiceLoader, and users of this artifact choose theirs. -->
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-raft</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-etcd</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-zookeeper</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-consul</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-kubernetes</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <!-- Libraries that log through SLF4J write to java.util.logging. -->
     <dependency>
@@ -83,6 +78,9 @@
             </manifestEntries>
           </archive>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -34,6 +34,7 @@
     <!-- As in the root POM. -->
     <home.url>https://tamada.invalid</home.url>
 
+    <bouncycastle.version>1.87</bouncycastle.version>
     <commons-codec.version>1.22.0</commons-codec.version>
     <commons-io.version>2.22.0</commons-io.version>
     <commons-lang3.version>3.20.0</commons-lang3.version>
@@ -150,6 +151,21 @@
 
       <!-- The tested versions of the dependencies that the backends' client libraries share. Without them Maven picks
            incompatible versions. -->
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcutil-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

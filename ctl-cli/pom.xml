@@ -31,36 +31,31 @@
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
     </dependency>
-    <!-- Backends are found by ServiceLoader and never named in code; optional, because users of this artifact choose theirs. -->
+    <!-- Backends are found by ServiceLoader, and users of this artifact choose theirs. -->
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-raft</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-etcd</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-zookeeper</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-consul</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-kubernetes</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <!-- The JDBC driver for `query` and `chaos`. -->
     <dependency>
@@ -97,6 +92,9 @@
             </manifestEntries>
           </archive>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

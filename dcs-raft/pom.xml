@@ -70,4 +70,25 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <artifactSet>
+            <!-- The programs' self-contained jars have these. -->
+            <excludes>
+              <exclude>io.tamada:tamada-ha-core</exclude>
+              <exclude>io.tamada:tamada-dcs-support</exclude>
+              <exclude>io.tamada:tamada-configuration</exclude>
+            </excludes>
+          </artifactSet>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -58,6 +58,42 @@
       <outputDirectory />
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>target/class-path</source>
+      <outputDirectory>libexec/class-path</outputDirectory>
+      <destName>all</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../dcs-raft/target/class-path</source>
+      <outputDirectory>libexec/class-path</outputDirectory>
+      <destName>raft</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../dcs-etcd/target/class-path</source>
+      <outputDirectory>libexec/class-path</outputDirectory>
+      <destName>etcd</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../dcs-consul/target/class-path</source>
+      <outputDirectory>libexec/class-path</outputDirectory>
+      <destName>consul</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../dcs-zookeeper/target/class-path</source>
+      <outputDirectory>libexec/class-path</outputDirectory>
+      <destName>zookeeper</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../dcs-kubernetes/target/class-path</source>
+      <outputDirectory>libexec/class-path</outputDirectory>
+      <destName>kubernetes</destName>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <dependencySets>
     <!-- Separate jars, not a merged one: service files do not collide, and a startup cache can be built for exactly this list. -->

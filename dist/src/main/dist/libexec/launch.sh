@@ -1,7 +1,8 @@
 # Sourced by the launchers in bin/, which have set `tamada_home`. POSIX shell.
 
 . "$tamada_home/libexec/find-java.sh"
-cache=
+. "$tamada_home/libexec/class-path.sh"
+cache='' backend='' class_path="$tamada_home/lib/*"
 # The file to which the JVM writes a class cache when it exits. Passed in the environment when a launcher calls itself.
 tamada_cache_output=${tamada_cache_output:-}
 # Set by the programs in compat/, which report a Patroni version.
@@ -39,7 +40,7 @@ speak_utf8() {
 # launch MAIN_CLASS HEAP ARGUMENT...: replaces the launcher with the JVM, which keeps the PID.
 # The options keep memory use low. TAMADA_JAVA_OPTS is split at spaces and overrides them.
 #
-# The class cache is `cache`, by default lib/tamada-RELEASE.aot. A run with TAMADA_JAVA_OPTS=-XX:AOTCacheOutput=FILE writes one
+# The class path is `class_path`, and the class cache `cache`. A run with TAMADA_JAVA_OPTS=-XX:AOTCacheOutput=FILE writes one
 # when it exits. A different JVM ignores it.
 #
 # A virtual thread that waits for class initialization pins its carrier thread. With one carrier per core, a small host could have
@@ -58,8 +59,7 @@ launch() {
     fi
     speak_utf8
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}"
-    cache=${cache:-$tamada_home/lib/tamada-$release.aot}
-    case ${TAMADA_JAVA_OPTS:-} in *AOT*) cache= ;; esac
+        case ${TAMADA_JAVA_OPTS:-} in *AOT*) cache= ;; esac
     [ -z "$tamada_cache_output" ] && fits "$cache" || cache=
     # Diagnostic options, which later JVMs may not know. The intervals keep two idle JVM threads from waking several times a second.
     diagnostic=
@@ -74,7 +74,7 @@ launch() {
         --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
         -Xlog:disable -Xlog:all=warning,trimnative=off:stderr ${cache:+"-XX:AOTCache=$cache"} ${tamada_cache_output:+"-XX:AOTCacheOutput=$tamada_cache_output"} \
         "-Dtamada.home=$tamada_home" ${given_locale:+"-Dtamada.lc_all=$given_locale"} ${compat:+-Dtamada.compat=true} \
-        ${TAMADA_JAVA_OPTS:-} -cp "$tamada_home/lib/*" "$main" "$@"
+        ${TAMADA_JAVA_OPTS:-} -cp "$class_path" "$main" "$@"
 }
 
 # become COMMAND...: replaces this process with the command. As PID 1, in a container without an init, it runs the command as a

@@ -51,7 +51,7 @@ member_cache() {
     folder=${TAMADA_START_CACHE:-}
     case ${TAMADA_JAVA_OPTS:-} in *AOT*) return 0 ;; esac
     [ -n "$folder" ] && find_java java || return 0
-    cache=$folder/tamada-$release-java-$java_version.aot
+    cache=$folder/tamada-$release${backend:+-$backend}-java-$java_version.aot
     if fits "$cache"; then
         return 0
     elif [ -w "$folder" ]; then

@@ -1,5 +1,7 @@
 /// Test support: contract tests for DCS backends, an in-memory DCS, a simulated PostgreSQL and a
 /// manual clock.
+// The other modules are built later, so the compiler does not know them yet.
+@SuppressWarnings("module")
 module io.tamada.testkit {
     requires static org.jspecify;
     requires transitive io.tamada.dcs;
@@ -10,8 +12,12 @@ module io.tamada.testkit {
     requires jdk.management;
 
     exports io.tamada.testkit;
+    exports io.tamada.testkit.postgres to
+            io.tamada.pg,
+            io.tamada.simulator;
     exports io.tamada.testkit.server;
 
     // Lets JUnit run the contract tests that other modules inherit.
     opens io.tamada.testkit;
+    opens io.tamada.testkit.postgres;
 }

@@ -6,6 +6,7 @@ import io.tamada.configuration.Finding;
 import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.YamlWriter;
+import io.tamada.configuration.launch.AdjacentBackends;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.Errors;
 import io.tamada.node.DoctorReport;
@@ -50,6 +51,10 @@ public final class AgentMain {
         // By default Java starts programs through a helper, which an update of Java replaces with
         // one that rejects this JVM.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
+        // A virtual thread that waits for class initialization pins its carrier; two could
+        // deadlock.
+        System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "8");
+        var _ = AdjacentBackends.install();
         // The launcher replaces LC_ALL=C for the JVM alone; initdb and callbacks get the original.
         String locale = System.getProperty("tamada.lc_all");
         if (locale != null && !ProcessState.setVariable("LC_ALL", locale)) {
@@ -116,7 +121,7 @@ public final class AgentMain {
     }
 
     private static DcsProviders providers() {
-        return DcsProviders.visibleTo(AgentMain.class.getClassLoader());
+        return DcsProviders.visibleTo(Thread.currentThread().getContextClassLoader());
     }
 
     private int validate(Options options) {
@@ -152,6 +157,7 @@ public final class AgentMain {
             TamadaNode node =
                     (file == null ? TamadaNode.builder() : TamadaNode.fromConfig(file))
                             .environment(environment)
+                            .providers(providers())
                             .host(host)
                             .start();
             if (!Signals.handle(signal -> stop(node, signal), () -> reload(node))) {

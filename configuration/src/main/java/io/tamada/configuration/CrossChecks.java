@@ -22,7 +22,7 @@ final class CrossChecks {
     /// The placeholder up to 0.3.0, with which members may be running.
     static final String SAMPLE_PASSWORD = "change-me";
 
-    private static final String UNFILLED = "#FIXME";
+    static final String UNFILLED = "#FIXME";
 
     private static final Set<String> UNREACHABLE =
             Set.of("127.0.0.1", "0.0.0.0", "*", "::1", "localhost", "::");

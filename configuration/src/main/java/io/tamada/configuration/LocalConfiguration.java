@@ -2,6 +2,7 @@ package io.tamada.configuration;
 
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.StoreSetting;
+import io.tamada.ha.limits.BackendJars;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Tags;
@@ -76,8 +77,13 @@ public final class LocalConfiguration {
             findings.refuse(
                     placed.source(),
                     "",
-                    "no DCS is configured; add one of these sections: "
-                            + String.join(", ", providers.sections())
+                    BackendJars.missingFor(placed.document())
+                                    .orElse(
+                                            providers.sections().isEmpty()
+                                                    ? "no DCS backend is installed; add one of the jars tamada-dcs-NAME-VERSION-standalone.jar to the class path"
+                                                    : "no DCS is configured; add one of these sections: "
+                                                            + String.join(
+                                                                    ", ", providers.sections()))
                             + (providers.broken().isEmpty()
                                     ? ""
                                     : " (failed to load: " + providers.broken() + ")"));
@@ -225,6 +231,7 @@ public final class LocalConfiguration {
         collect(document().root(), List.of(), secrets, others);
         // A password that equals a user name cannot be distinguished from it.
         secrets.removeAll(others);
+        secrets.remove(CrossChecks.UNFILLED);
         return secrets;
     }
 

@@ -34,6 +34,27 @@ public record ConfigSource(Map<String, String> environment, Path home, DcsProvid
                     "Provided config file %s not existing or no read rights. Check the -c/--config-file parameter"
                             .formatted(named));
         }
+        return parse(file);
+    }
+
+    /// Returns the member's configuration in place of one that names neither a file nor a DCS.
+    ConfigDocument orMemberFile(ConfigDocument found, @Nullable String option, Path file) {
+        if (option != null
+                || HostEnvironment.variable(environment, "PATRONICTL_CONFIG_FILE") != null
+                || ownFile() != null
+                || providers.sections().stream().anyMatch(found.root()::containsKey)
+                || Files.notExists(file)) {
+            return found;
+        }
+        if (!Files.isReadable(file)) {
+            throw new CtlError(
+                    "Cannot read %s; run tamadactl as postgres or root, or give a configuration with -c"
+                            .formatted(file));
+        }
+        return parse(file);
+    }
+
+    private ConfigDocument parse(@Nullable Path file) {
         GivenSettings given = new ConfigurationReader(file, environment, providers).given();
         if (!given.findings().isEmpty()) {
             throw new CtlError(given.findings().getFirst().toString());

@@ -60,9 +60,8 @@ public final class Ctl implements AutoCloseable {
 
     public ClientSettings settings() {
         if (settings == null) {
-            ConfigDocument document =
-                    new ConfigSource(host.environment(), host.home(), providers())
-                            .read(options.configFile);
+            ConfigSource source = new ConfigSource(host.environment(), host.home(), providers());
+            ConfigDocument document = source.read(options.configFile);
             String url = options.dcsUrl;
             if (url == null) {
                 url = HostEnvironment.variable(host.environment(), "DCS_URL");
@@ -72,7 +71,11 @@ public final class Ctl implements AutoCloseable {
             }
             settings =
                     url == null
-                            ? new ClientSettings(document, null, InputNames.COMMAND_LINE)
+                            ? new ClientSettings(
+                                    source.orMemberFile(
+                                            document, options.configFile, host.memberFile()),
+                                    null,
+                                    InputNames.COMMAND_LINE)
                             : new ClientSettings(
                                     withStore(document, url),
                                     store(url).section(),
@@ -113,7 +116,7 @@ public final class Ctl implements AutoCloseable {
     ///
     /// @param name null to take the configuration's `scope`
     /// @throws CtlError if neither is set
-    String clusterName(@Nullable String name) {
+    public String clusterName(@Nullable String name) {
         String found = name == null ? settings().scope() : name;
         if (found == null) {
             throw new CtlError(
@@ -178,7 +181,7 @@ public final class Ctl implements AutoCloseable {
         console()
                 .print(
                         OutputFormat.PRETTY.render(
-                                table.table(false, false, true), table.header(), true));
+                                table.table(false, false, true), table.header(), true, width()));
         console().print(table.footer());
     }
 
@@ -199,5 +202,12 @@ public final class Ctl implements AutoCloseable {
         if (api != null) {
             api.close();
         }
+    }
+
+    /// The columns available to a table. Programs, and users of `patronictl`, get it whole.
+    public int width() {
+        return console().isTerminal() && !Boolean.getBoolean("tamada.compat")
+                ? console().columns()
+                : Integer.MAX_VALUE;
     }
 }

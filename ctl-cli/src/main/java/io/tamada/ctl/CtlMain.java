@@ -2,6 +2,7 @@ package io.tamada.ctl;
 
 import io.tamada.client.ClientException;
 import io.tamada.client.internal.Pauses;
+import io.tamada.configuration.launch.AdjacentBackends;
 import io.tamada.ctl.command.Commands;
 import io.tamada.ctl.terminal.Console;
 import io.tamada.ctl.terminal.ConsoleWriter;
@@ -42,7 +43,10 @@ public final class CtlMain implements Runnable {
 
     /// Runs one command and exits with 0 on success, 1 on an error, or 2 on invalid usage.
     /// `--strict-exit` adds the codes 3 and 4.
-    public static void main(String[] args) {
+    public static void main(
+            String[] args) { // A virtual thread that waits for class initialization pins its
+        // carrier; two could deadlock.
+        System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "8");
         Console console = new TerminalConsole(System.out, System.err);
         AtomicBoolean finished = new AtomicBoolean();
         Runtime.getRuntime()
@@ -64,7 +68,8 @@ public final class CtlMain implements Runnable {
                         new SystemTime.Brief(),
                         ZoneId.systemDefault(),
                         Pauses::inRealTime,
-                        CtlMain.class.getClassLoader());
+                        AdjacentBackends.install(),
+                        Path.of("/etc/tamada/node.yml"));
         int code = run(host, args);
         System.out.flush();
         finished.set(true);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param home the user's home directory
 /// @param zone the user's time zone
 /// @param stores the class loader for DCS backends
+/// @param memberFile where the packages expect the configuration of this host's member
 public record HostEnvironment(
         Console console,
         Map<String, String> environment,
@@ -21,7 +22,8 @@ public record HostEnvironment(
         TimeSource time,
         ZoneId zone,
         Pauses pauses,
-        ClassLoader stores) {
+        ClassLoader stores,
+        Path memberFile) {
 
     /// The value of a variable; null if it is unset or empty, because environment files often
     /// define empty variables.

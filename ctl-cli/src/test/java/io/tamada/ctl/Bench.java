@@ -209,7 +209,8 @@ public final class Bench implements AutoCloseable {
                 time,
                 ZoneOffset.UTC,
                 this::pause,
-                Bench.class.getClassLoader());
+                Bench.class.getClassLoader(),
+                home.resolve("etc/node.yml"));
     }
 
     /// From now on somebody looks at the output.

@@ -89,9 +89,9 @@ class ClusterCommandsTest {
                 List.of(
                         new StoreServers.Server("a:1", true, true),
                         new StoreServers.Server("b:1", false, false));
-        assertThat(StoreServersCommand.text(servers, OutputFormat.JSON))
+        assertThat(StoreServersCommand.text(servers, OutputFormat.JSON, 80))
                 .contains("\"State\": \"not heard of\"");
-        assertThat(StoreServersCommand.text(servers, OutputFormat.PRETTY))
+        assertThat(StoreServersCommand.text(servers, OutputFormat.PRETTY, 80))
                 .isEqualTo(
                         """
                         +--------+----------+-------------+

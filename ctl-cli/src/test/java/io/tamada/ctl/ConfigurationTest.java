@@ -289,7 +289,7 @@ class ConfigurationTest {
                     fly                       | Unmatched argument at index 0: 'fly'
                     list --nope               | Unknown option: '--nope'
                     list -f html              | Invalid value for option '--format'
-                    restart                   | Missing required parameter: 'CLUSTER'
+                    flush                     | Missing required parameter
                     dsn -r king               | Invalid value for option '--role'
                     switchover --candidate a --candidate b | option '--candidate' (<candidate>) should be specified only once
                     """)

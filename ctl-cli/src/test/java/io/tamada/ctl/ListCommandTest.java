@@ -249,7 +249,8 @@ class ListCommandTest {
                         host.time(),
                         host.zone(),
                         host.pauses(),
-                        host.stores());
+                        host.stores(),
+                        host.memberFile());
         assertThat(CtlMain.run(unread, "list", "-W")).isEqualTo(1);
         assertThat(rounds[0]).isZero();
         assertThat(CtlMain.run(unread, "--help")).isZero();

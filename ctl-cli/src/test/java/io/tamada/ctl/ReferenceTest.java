@@ -37,10 +37,11 @@ class ReferenceTest {
             2. `$PATRONICTL_CONFIG_FILE`
             3. `~/.config/tamada/tamadactl.yaml`
             4. `~/.config/patroni/patronictl.yaml`
+            5. `/etc/tamada/node.yml`, unless `-d` or the environment names a DCS
 
             `PATRONI_*` and `TAMADA_*` environment variables override the file, and also work without one. `-d` or `$DCS_URL` selects
-            another DCS; credentials and certificates in the file's section for that backend still apply. If the cluster name is
-            optional, it defaults to `scope`.
+            another DCS; credentials and certificates in the file's section for that backend still apply. The cluster name defaults
+            to `scope`, so `tamadactl restart pg1` restarts that member, unless a cluster is named `pg1`.
 
             Requests to the REST API of members use these settings:
 
@@ -62,6 +63,9 @@ class ReferenceTest {
             | 4 | With `--strict-exit`: the result is unknown. |
 
             ## Output
+
+            A table that is wider than the terminal is wrapped, and the member table then shows only the replay lag. `list -e`, `query`,
+            `patronictl` and output to a pipe are never narrowed.
 
             On a terminal, long operations show their progress, and output is colored unless `NO_COLOR` is set. Ctrl-C exits
             `tamadactl` but does not cancel an operation that a member has accepted.

@@ -59,7 +59,7 @@ public interface KeyValueStore extends AutoCloseable {
     /// Deletes a key if this session owns it. Refused if another session owns it or it is missing.
     WriteResult removeOwned(String key, Session session, Deadline by) throws InterruptedException;
 
-    /// Deletes every key of the cluster.
+    /// Deletes every key of the cluster, and none of another.
     WriteResult removeAll(Deadline by) throws InterruptedException;
 
     /// Opens a session that lasts for `ttl` without renewal, or longer if the DCS enforces a
@@ -122,6 +122,8 @@ public interface KeyValueStore extends AutoCloseable {
 
     /// A key as read from the DCS.
     ///
+    /// @param revision one that the key has never had before, not even before it was deleted
+
     /// @param session the owning session; null for none
     record Entry(String key, String value, Revision revision, @Nullable String session) {}
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the launcher starts, and what it says when it can't. A program that tells its arguments
@@ -34,6 +35,7 @@ class LauncherTest {
                         "bin/tamada",
                         "bin/tamadactl",
                         "libexec/launch.sh",
+                        "libexec/class-path.sh",
                         "libexec/find-java.sh",
                         "libexec/start-cache.sh")) {
             Path copy = folder.resolve(file);
@@ -64,6 +66,8 @@ class LauncherTest {
                             Stream.of(
                                             Stream.of(
                                                     "env",
+                                                    "-C",
+                                                    folder.toString(),
                                                     "JAVA_HOME=" + folder.resolve("runtime")),
                                             Stream.of(environment),
                                             Stream.of(
@@ -191,5 +195,54 @@ class LauncherTest {
             })
     void nothingElseIs(String arguments) throws Exception {
         assertThat(startsOf(arguments.split(" "))).hasSize(1);
+    }
+
+    private void shipBackends() throws IOException {
+        Path lists = Files.createDirectories(folder.resolve("libexec/class-path"));
+        Files.writeString(lists.resolve("all"), "lib/tamada-ha-core-2.0.jar");
+        for (String backend : List.of("raft", "etcd", "consul", "zookeeper")) {
+            Files.writeString(lists.resolve(backend), "lib/for-" + backend + ".jar");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    etcd3: {host: 'a:2379'}      | X=1                   | for-etcd.jar
+                    {"exhibitor": {}}            | X=1                   | for-zookeeper.jar
+                    name: a                      | PATRONI_CONSUL_HOST=a | for-consul.jar
+                    raft: {}                     | PATRONI_ETCD3_HOST=a  | *
+                    consul: {host: 'etcd:8500'}  | X=1                   | *
+                    name: a                      | X=1                   | *
+                    """)
+    void onlyTheConfiguredBackendIsLoaded(String configuration, String variable, String last)
+            throws Exception {
+        shipBackends();
+        Files.writeString(folder.resolve("node.yml"), "# or raft:\n" + configuration);
+        assertThat(arguments(variable))
+                .contains("/lib/" + last + "\nio.tamada")
+                .doesNotContain("for-raft");
+    }
+
+    @Test
+    void aJarThatAUserHasAddedIsLoaded() throws Exception {
+        shipBackends();
+        library("a-store-of-somebody.jar", THEN);
+        assertThat(arguments("PATRONI_ETCD3_HOST=a")).contains("/lib/*\n");
+    }
+
+    @Test
+    void aBackendPrefersItsOwnCacheToThatOfRaft() throws Exception {
+        shipBackends();
+        Path general = library("tamada-2.0.aot", LATER);
+        assertThat(arguments("PATRONI_ETCD3_HOST=a"))
+                .contains("-XX:AOTCache=" + general)
+                .containsSubsequence("for-raft.jar", "for-etcd.jar");
+        Path own = library("tamada-2.0-etcd.aot", LATER);
+        assertThat(arguments("PATRONI_ETCD3_HOST=a"))
+                .contains("-XX:AOTCache=" + own)
+                .doesNotContain("for-raft.jar");
     }
 }

@@ -1,4 +1,11 @@
 package example;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Health;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.HaEvent;
 
 import io.tamada.node.NodeException;
 import io.tamada.node.TamadaNode;
@@ -10,7 +17,10 @@ import org.springframework.context.annotation.Bean;
 
 /// A member as a Spring bean: `java example.DatabaseApplication node.yml`.
 @SpringBootApplication
+@EnableScheduling
 public class DatabaseApplication {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseApplication.class);
 
     public static void main(String[] arguments) throws InterruptedException {
         SpringApplication.run(DatabaseApplication.class, arguments)
@@ -21,6 +31,25 @@ public class DatabaseApplication {
     /// Spring closes it at shutdown, which stops PostgreSQL and releases the lease.
     @Bean
     TamadaNode node(ApplicationArguments arguments) throws NodeException, InterruptedException {
-        return TamadaNode.fromConfig(Path.of(arguments.getSourceArgs()[0])).start();
+        return TamadaNode.fromConfig(Path.of(arguments.getSourceArgs()[0]))
+                .listener(DatabaseApplication::log)
+                .start();
+    }
+
+    private static void log(HaEvent event) {
+        switch (event) {
+            case HaEvent.LeaseAcquired _ -> LOG.info("This member leads");
+            case HaEvent.LeaseLost(_, String why) -> LOG.warn("This member no longer leads: {}", why);
+            default -> LOG.debug("{}", event);
+        }
+    }
+
+    /// Down while PostgreSQL does not run. An alarm is a detail: a restart would not cure it.
+    @Bean
+    HealthIndicator memberHealth(TamadaNode node) {
+        return () ->
+                (node.status().state() == PostgresState.RUNNING ? Health.up() : Health.down())
+                        .withDetail("member", node.statusDocument())
+                        .build();
     }
 }

@@ -11,6 +11,7 @@ import io.tamada.testkit.DcsHarness;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,12 @@ class FileStoreTest extends DcsContract {
         public DistributedConfigStore open(MemberName member, Duration ttl) {
             KeyPaths paths = KeyPaths.of("/service", "demo", null);
             return new KeyValueDcs(new FileStore(new SharedFile(path, time()), paths), member, ttl);
+        }
+
+        @Override
+        public Optional<DistributedConfigStore> openNeighbor() {
+            KeyPaths paths = KeyPaths.of("/service", "demo2", null);
+            return Optional.of(new KeyValueDcs(new FileStore(new SharedFile(path, time()), paths), null, ttl()));
         }
 
         /// The system clock, which [#pass] advances.

@@ -93,7 +93,7 @@ public final class NodeChecks {
             throws InterruptedException {
         Redactor redactor = new Redactor(configuration.secrets());
         if (configuration.isRefused()) {
-            return new DoctorReport(Doctor.refused(configuration.findings()), redactor);
+            return new DoctorReport(Doctor.refused(configuration), redactor);
         }
         List<Finding> findings = validate(configuration, environment, false);
         OpenPorts.restApi(configuration).ifPresent(findings::add);

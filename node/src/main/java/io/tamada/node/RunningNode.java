@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -358,5 +359,9 @@ final class RunningNode implements HostProgram {
     @Override
     public long logRecordsLost() {
         return host.logRecordsLost();
+    }
+
+    RestServer rest() {
+        return Objects.requireNonNull(rest);
     }
 }

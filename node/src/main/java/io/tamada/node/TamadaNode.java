@@ -2,7 +2,9 @@ package io.tamada.node;
 
 import io.tamada.ha.HaListener;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.Metric;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -58,6 +60,19 @@ public final class TamadaNode implements AutoCloseable {
     /// Returns the current state without blocking.
     public NodeStatus status() {
         return NodeStatus.of(running.agent());
+    }
+
+    /// Returns the document of `GET /patroni` as maps, lists, strings, numbers and booleans, which
+    /// any JSON library can write.
+    public Map<String, @Nullable Object> statusDocument() {
+        return running.rest().statusDocument();
+    }
+
+    /// Returns the samples of `GET /metrics`. It asks the other members for the cluster's health,
+    /// and waits for at most a quarter of a second. Samples with a label such as `code` come and
+    /// go.
+    public List<Metric> metrics() throws InterruptedException {
+        return running.rest().metrics();
     }
 
     /// Adds a listener until the subscription is closed; see [NodeBuilder#listener].

@@ -13,6 +13,7 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.config.OtherVersion;
+import io.tamada.testkit.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -501,5 +502,44 @@ class ConfigurationTrialTest extends ServerFixture {
                                 "archive_command",
                                 "pgbackrst %p")));
         assertThat(checked(one).toString()).contains("every commit would wait", "archive_command");
+    }
+
+    /// No `hostssl` entry shows that TLS is needed.
+    @Test
+    void tlsStaysOnForALoginThatRequiresIt() throws Exception {
+        Certificates.Signed own =
+                Certificates.authority(folder.resolve("pki")).sign("server", "127.0.0.1");
+        Map<String, String> login =
+                Map.of("username", "super", "password", "secret", "sslmode", "require");
+        TestServer one =
+                server(
+                        "one",
+                        Map.of(
+                                "authentication",
+                                Map.of(
+                                        "superuser",
+                                        login,
+                                        "replication",
+                                        Map.of("username", "repl", "password", "secret")),
+                                "parameters",
+                                Map.of(
+                                        "unix_socket_directories",
+                                        folder.toString(),
+                                        "ssl",
+                                        "on",
+                                        "ssl_cert_file",
+                                        own.certificate().toString(),
+                                        "ssl_key_file",
+                                        own.key().toString())));
+        one.bootstrap();
+
+        one.section.put("parameters", Map.of("unix_socket_directories", folder.toString()));
+        change(one, Map.of());
+
+        assertThat(alarms(one, "configuration_rejected"))
+                .singleElement()
+                .asString()
+                .contains("its sslmode is require, but TLS is off");
+        assertThat(one.sql("SHOW ssl")).isEqualTo("on");
     }
 }

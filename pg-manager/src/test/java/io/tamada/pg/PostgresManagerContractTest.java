@@ -5,6 +5,7 @@ import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
+import io.tamada.testkit.postgres.PostgresContract;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -37,7 +38,7 @@ class PostgresManagerContractTest extends PostgresContract implements PostgresCo
     }
 
     @Override
-    World world() {
+    protected World world() {
         return this;
     }
 

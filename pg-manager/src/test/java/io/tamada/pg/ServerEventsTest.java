@@ -1,11 +1,14 @@
 package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.PostgresTask.Stop.Reason;
@@ -252,5 +255,42 @@ class ServerEventsTest extends ServerFixture {
         Files.delete(hold);
         one.await("the end of the start", s -> s instanceof LocalPostgres.Primary);
         TestServer.awaitTrue("on_start", () -> lines(log).contains("on_start primary test"));
+    }
+
+    /// Recent minor releases let this receiver wait for a minute, and earlier ones let it fail.
+    @Test
+    void aReceiverThatIsAheadOfItsUpstreamDoesNotDelayAStop() {
+        TestServer one = server("one", Map.of());
+        TestServer ahead = server("ahead", Map.of());
+        TestServer behind = server("behind", Map.of());
+        one.bootstrap(ahead, behind);
+        behind.apply(new PostgresOrder.Follow(Upstream.none(), false));
+        behind.await("no stream", s -> s instanceof LocalPostgres.Standby b && !b.isStreaming());
+        one.sql("CREATE TABLE t (); SELECT 1");
+        one.sql("SELECT pg_switch_wal()");
+        one.sql("CREATE TABLE u (); SELECT 1");
+        Lsn written = one.primary().position();
+        ahead.await(
+                "the WAL",
+                s -> s instanceof LocalPostgres.Standby b && !b.position().isBefore(written));
+        behind.sql("SELECT pg_create_physical_replication_slot('ahead', true)");
+        ahead.apply(new PostgresOrder.Follow(behind.upstream(), false));
+        TestServer.awaitTrue(
+                "the complaint",
+                () ->
+                        lines(Path.of(ahead.data() + ".log")).stream()
+                                .anyMatch(line -> line.contains("ahead of")));
+
+        // Less than a shutdown may stall.
+        assertTimeout(
+                Duration.ofSeconds(25),
+                () ->
+                        ahead.succeed(
+                                new PostgresTask.Stop(
+                                        PostgresTask.Stop.Mode.FAST,
+                                        false,
+                                        null,
+                                        PostgresTask.Stop.Reason.SHUTDOWN)));
+        ahead.succeed(new PostgresTask.StartStandby(one.upstream(), false, TestServer.PATIENCE));
     }
 }

@@ -5,6 +5,7 @@ import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Metric;
 import io.tamada.rest.auth.AuthRateLimiter;
 import io.tamada.rest.auth.Authorization;
 import io.tamada.rest.auth.HostNames;
@@ -22,6 +23,8 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.channels.UnresolvedAddressException;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -230,5 +233,15 @@ public final class RestServer implements AutoCloseable {
         transport.close();
         routes.close();
         lookUps.shutdownNow();
+    }
+
+    /// Returns what `GET /metrics` would.
+    public List<Metric> metrics() throws InterruptedException {
+        return routes.reads().metricValues();
+    }
+
+    /// Returns what `GET /patroni` would, as maps, lists, strings, numbers and booleans.
+    public Map<String, @Nullable Object> statusDocument() {
+        return routes.reads().statusValues();
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
+import io.tamada.ha.limits.BackendJars;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.Values;
@@ -73,8 +74,13 @@ public record ClientSettings(ConfigDocument document, @Nullable String section, 
                 .findFirst()
                 .orElseThrow(() ->
                         new ClientException.InvalidConfiguration(
-                                "No DCS is configured: %s. Installed DCS backends: %s"
-                                        .formatted(names.howToConfigureDcs(), available),
+                                BackendJars.missingFor(document)
+                                        .map(missing -> "No DCS can be used: " + missing)
+                                        .orElse(
+                                                "No DCS is configured: %s. Installed DCS backends: %s"
+                                                        .formatted(
+                                                                names.howToConfigureDcs(),
+                                                                available)),
                                 null));
     }
 

@@ -212,7 +212,7 @@ public record MemberOperations(ClusterAccess access) {
     }
 
     /// The agent and PostgreSQL versions of a member, or the reason why they are unknown.
-    public String versions(MemberStatus member) {
+    public String versions(MemberStatus member, boolean asPatroni) {
         RestReply reply = access.api().get(member, null);
         if (!(reply instanceof RestReply.Answered(_, String body))) {
             return "failed to get version: " + reply.details();
@@ -223,8 +223,11 @@ public record MemberOperations(ClusterAccess access) {
             if (agent == null) {
                 return "failed to get version: " + reply.details();
             }
-            return "Patroni "
-                    + agent
+            String product =
+                    asPatroni || !(status.get("tamada") instanceof Map<?, ?> own)
+                            ? "Patroni " + agent
+                            : "Tamada " + own.get("version");
+            return product
                     + (status.get("server_version") instanceof Number n
                             ? " PostgreSQL " + MemberFacts.dotted(n.longValue())
                             : "");

@@ -17,6 +17,7 @@ import io.tamada.ha.model.ConfigDocument;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,8 +46,12 @@ final class ChaosCommand extends CtlCommand {
                     Table.Column.right("Rows lost"),
                     new Table.Column("Whole after", "Recovery time", true));
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
-    private String cluster = "";
+    @Parameters(
+            index = "0",
+            paramLabel = "CLUSTER",
+            arity = "0..1",
+            description = "Default: the configured scope.")
+    private @Nullable String cluster;
 
     @Parameters(
             index = "1..*",
@@ -84,9 +89,18 @@ final class ChaosCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
+        String first = cluster;
+        if (first != null
+                && !first.equals(ctl.settings().scope())
+                && ctl.settings().scope() != null
+                && Arrays.stream(ChaosFault.values())
+                        .anyMatch(fault -> fault.toString().equals(first))) {
+            faults = Stream.concat(Stream.of(first), faults.stream()).toList();
+            cluster = null;
+        }
         ClusterDcs target = ctl.open(cluster, null);
         GroupView view = target.read();
-        ChaosRun.requireTestCluster(cluster, view);
+        ChaosRun.requireTestCluster(target.name(), view);
         List<ChaosFault> chosen =
                 faults.isEmpty()
                         ? Arrays.stream(ChaosFault.values())
@@ -99,7 +113,7 @@ final class ChaosCommand extends CtlCommand {
                 ctl,
                 force,
                 "chaos",
-                "Are you sure you want to inject these faults into " + cluster + "?");
+                "Are you sure you want to inject these faults into " + target.name() + "?");
         ChaosReport report;
         try (ChaosRun run = new ChaosRun(ctl.access(target), client())) {
             List<ChaosRun.Result> results = run.run(chosen);
@@ -107,7 +121,13 @@ final class ChaosCommand extends CtlCommand {
                     new ChaosReport(
                             results, run.overlap(), view.settings().replication().isSynchronous());
         }
-        console().print(format.render(table(report.results(), format.isPretty()), "", false));
+        console()
+                .print(
+                        format.render(
+                                table(report.results(), format.isPretty()),
+                                "",
+                                false,
+                                ctl.width()));
         List<Verdict> verdicts = report.verdicts();
         if (format.isPretty()) {
             console().print(VerdictText.text(verdicts, Colors.of(ctl.host())));

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "flush",
-        customSynopsis = "tamadactl flush [OPTIONS] CLUSTER [MEMBER...] restart|switchover",
+        customSynopsis = "tamadactl flush [OPTIONS] [CLUSTER] [MEMBER...] restart|switchover",
         description = "Cancels scheduled restarts or a scheduled switchover.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -28,15 +28,13 @@ import picocli.CommandLine.Spec;
         })
 final class FlushCommand extends CtlCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
-    private String cluster = "";
-
     @Parameters(
-            index = "1..*",
-            paramLabel = "MEMBER... TARGET",
+            paramLabel = "[CLUSTER] [MEMBER...] TARGET",
             arity = "1..*",
-            description = "Member names, followed by the target: restart or switchover.")
-    private List<String> rest = List.of();
+            hideParamSyntax = true,
+            description =
+                    "The target is restart or switchover. The cluster defaults to the configured scope.")
+    private List<String> arguments = List.of();
 
     @Option(
             names = {"-r", "--role"},
@@ -60,19 +58,30 @@ final class FlushCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        return switch (rest.getLast()) {
-            case "restart" -> restarts(rest.subList(0, rest.size() - 1));
+        return switch (arguments.getLast()) {
+            case "restart" -> restarts(addressed());
             case "switchover" -> switchover();
             default ->
                     throw new ParameterException(
                             spec.commandLine(),
                             "The last argument must be 'restart' or 'switchover', not '%s'"
-                                    .formatted(rest.getLast()));
+                                    .formatted(arguments.getLast()));
         };
     }
 
-    private Outcome restarts(List<String> names) {
-        MemberChoice choice = MemberChoice.among(ctl, ctl.open(cluster, group), role, names);
+    private Addressed addressed() {
+        List<String> names = arguments.subList(0, arguments.size() - 1);
+        return Addressed.by(
+                ctl,
+                names.isEmpty() ? null : names.getFirst(),
+                names.stream().skip(1).toList(),
+                group);
+    }
+
+    private Outcome restarts(Addressed addressed) {
+        List<String> names = addressed.members();
+        MemberChoice choice =
+                MemberChoice.among(ctl, ctl.open(addressed.cluster(), group), role, names);
         List<MemberStatus> chosen =
                 names.isEmpty()
                         ? choice.candidates()
@@ -100,7 +109,7 @@ final class FlushCommand extends CtlCommand {
     }
 
     private Outcome switchover() {
-        ClusterDcs target = ctl.open(cluster, group);
+        ClusterDcs target = ctl.open(addressed().cluster(), group);
         return report(new LeaderChange(ctl.timedAccess(target), target.read()).cancel());
     }
 }

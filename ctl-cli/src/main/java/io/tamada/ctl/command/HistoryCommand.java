@@ -52,7 +52,7 @@ final class HistoryCommand extends CtlCommand {
     protected Outcome act() {
         TimelineHistory history = ctl.openGroup(cluster, group).read().view().history();
         List<TimelineHistory.Switch> switches = history == null ? List.of() : history.switches();
-        console().print(format.render(table(switches), "", false));
+        console().print(format.render(table(switches), "", false, ctl.width()));
         return Outcome.DONE;
     }
 

@@ -74,7 +74,10 @@ final class ListCommand extends CtlCommand {
 
     private String text(MemberTable table) {
         return format.render(
-                table.table(false, extended, format.isPretty(), site), table.header(), true);
+                table.table(false, extended, format.isPretty(), site),
+                table.header(),
+                true,
+                extended ? Integer.MAX_VALUE : ctl.width());
     }
 
     /// Reads and prints each cluster once. The table does not wait for the members, which the

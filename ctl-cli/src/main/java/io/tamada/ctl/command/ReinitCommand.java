@@ -24,8 +24,12 @@ import picocli.CommandLine.Parameters;
         })
 final class ReinitCommand extends CtlCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
-    private String cluster = "";
+    @Parameters(
+            index = "0",
+            paramLabel = "CLUSTER",
+            arity = "0..1",
+            description = "Default: the configured scope.")
+    private @Nullable String cluster;
 
     @Parameters(
             index = "1..*",
@@ -56,6 +60,10 @@ final class ReinitCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
+        Addressed addressed = Addressed.by(ctl, cluster, members, group);
+        cluster = addressed.cluster();
+        members = addressed.members();
+
         ClusterDcs target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, RoleFilter.REPLICA, members);
         List<MemberStatus> chosen = chosen(choice);

@@ -20,8 +20,12 @@ import picocli.CommandLine.Parameters;
         footer = {"  tamadactl reload batman --force", "  tamadactl reload batman pg1"})
 final class ReloadCommand extends CtlCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
-    private String cluster = "";
+    @Parameters(
+            index = "0",
+            paramLabel = "CLUSTER",
+            arity = "0..1",
+            description = "Default: the configured scope.")
+    private @Nullable String cluster;
 
     @Parameters(
             index = "1..*",
@@ -50,6 +54,10 @@ final class ReloadCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
+        Addressed addressed = Addressed.by(ctl, cluster, members, group);
+        cluster = addressed.cluster();
+        members = addressed.members();
+
         ClusterDcs target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, role, members);
         List<MemberStatus> chosen =

@@ -28,8 +28,11 @@ final class RemoveCommand extends CtlCommand {
 
     private static final String CONSENT = "Yes I am aware";
 
-    @Parameters(paramLabel = "CLUSTER")
-    private String cluster = "";
+    @Parameters(
+            paramLabel = "CLUSTER",
+            arity = "0..1",
+            description = "Default: the configured scope.")
+    private @Nullable String cluster;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
@@ -58,15 +61,16 @@ final class RemoveCommand extends CtlCommand {
                         format.render(
                                 table.table(false, false, format.isPretty()),
                                 table.header(),
-                                true));
+                                true,
+                                ctl.width()));
         Dialogue dialogue = ctl.dialogue();
-        if (!dialogue.ask("Type the name of the cluster to remove", null).equals(cluster)) {
+        if (!dialogue.ask("Type the name of the cluster to remove", null).equals(target.name())) {
             throw new CtlError("Cluster names specified do not match");
         }
         String consent =
                 dialogue.ask(
                         "All DCS keys of %s will be deleted. Type \"%s\" to continue"
-                                .formatted(cluster, CONSENT),
+                                .formatted(target.name(), CONSENT),
                         null);
         if (!consent.equals(CONSENT)) {
             throw new CtlError("You did not exactly type \"" + CONSENT + "\"");

@@ -5,6 +5,7 @@ import io.tamada.client.Outcome;
 import io.tamada.client.internal.MemberOperations;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,14 +21,13 @@ import picocli.CommandLine.Parameters;
         footer = {"  tamadactl remove-member batman pg2"})
 final class RemoveMemberCommand extends CtlCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
-    private String cluster = "";
-
     @Parameters(
-            index = "1",
-            paramLabel = "MEMBER",
-            description = "Member name, as shown below the table of list.")
-    private String member = "";
+            paramLabel = "[CLUSTER] MEMBER",
+            arity = "1..2",
+            hideParamSyntax = true,
+            description =
+                    "The member as shown below the table of list. The cluster defaults to the configured scope.")
+    private List<String> names = List.of();
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
@@ -41,6 +41,9 @@ final class RemoveMemberCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
+        String cluster = ctl.clusterName(names.size() > 1 ? names.getFirst() : null);
+        String member = names.getLast();
+
         if (!force
                 && !ctl.dialogue()
                         .confirm("Remove " + member + " and drop its replication slots?")) {

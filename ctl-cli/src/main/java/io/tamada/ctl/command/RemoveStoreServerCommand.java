@@ -49,7 +49,7 @@ final class RemoveStoreServerCommand extends CtlCommand {
                 new StoreServerRemoval(ctl.access(ctl.open(cluster, null)), server);
         List<StoreServers.Server> servers = removal.validate();
         if (!force) {
-            console().print(StoreServersCommand.text(servers, OutputFormat.PRETTY));
+            console().print(StoreServersCommand.text(servers, OutputFormat.PRETTY, ctl.width()));
             if (!ctl.dialogue().confirm("Permanently remove " + server + " from the DCS?")) {
                 throw new CtlError.Aborted();
             }

@@ -39,8 +39,12 @@ import picocli.CommandLine.Parameters;
         })
 final class RestartCommand extends CtlCommand {
 
-    @Parameters(index = "0", paramLabel = "CLUSTER")
-    private String cluster = "";
+    @Parameters(
+            index = "0",
+            paramLabel = "CLUSTER",
+            arity = "0..1",
+            description = "Default: the configured scope.")
+    private @Nullable String cluster;
 
     @Parameters(
             index = "1..*",
@@ -105,6 +109,10 @@ final class RestartCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
+        Addressed addressed = Addressed.by(ctl, cluster, members, group);
+        cluster = addressed.cluster();
+        members = addressed.members();
+
         if (rolling) {
             return rollingRestart();
         }

@@ -46,11 +46,11 @@ public final class StoreServersCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        console().print(text(ctl.open(cluster, null).storeServers(), format));
+        console().print(text(ctl.open(cluster, null).storeServers(), format, ctl.width()));
         return Outcome.DONE;
     }
 
-    public static String text(List<StoreServers.Server> servers, OutputFormat format) {
+    public static String text(List<StoreServers.Server> servers, OutputFormat format, int width) {
         // Scripts compare the value in the machine-readable formats.
         String down = format.isPretty() ? "unreachable" : "not heard of";
         List<List<Object>> rows = new ArrayList<>();
@@ -61,6 +61,6 @@ public final class StoreServersCommand extends CtlCommand {
                             server.leads() ? "Leader" : "Follower",
                             server.heard() ? "running" : down));
         }
-        return format.render(new Table(COLUMNS, rows), "", false);
+        return format.render(new Table(COLUMNS, rows), "", false, width);
     }
 }

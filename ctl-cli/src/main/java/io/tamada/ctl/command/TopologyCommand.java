@@ -35,13 +35,12 @@ final class TopologyCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        watch.repeat(
-                ctl,
-                () -> ListCommand.show(ctl, clusters, group, false, true, TopologyCommand::text));
+        watch.repeat(ctl, () -> ListCommand.show(ctl, clusters, group, false, true, this::text));
         return Outcome.DONE;
     }
 
-    private static String text(MemberTable table) {
-        return OutputFormat.PRETTY.render(table.table(true, false, true), table.header(), true);
+    private String text(MemberTable table) {
+        return OutputFormat.PRETTY.render(
+                table.table(true, false, true), table.header(), true, ctl.width());
     }
 }

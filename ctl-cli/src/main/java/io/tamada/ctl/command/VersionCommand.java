@@ -59,7 +59,12 @@ final class VersionCommand extends CtlCommand {
         for (GroupView view : target.readAll()) {
             for (MemberStatus member : view.members()) {
                 if (members.isEmpty() || members.contains(member.name().value())) {
-                    console().line(member.name() + ": " + operations.versions(member));
+                    console()
+                            .line(
+                                    member.name()
+                                            + ": "
+                                            + operations.versions(
+                                                    member, Boolean.getBoolean("tamada.compat")));
                 }
             }
         }

@@ -82,7 +82,8 @@ final class WatchCommand extends CtlCommand {
         }
         if (terminal) {
             String text =
-                    screen.text(target, Colors.of(ctl.host())).replace("\n", REST_OF_LINE + "\n");
+                    screen.text(target, Colors.of(ctl.host()), ctl.width())
+                            .replace("\n", REST_OF_LINE + "\n");
             console().print(HOME + text + REST_OF_SCREEN);
         } else {
             news.forEach(console()::line);

@@ -132,7 +132,7 @@ public final class LiveScreen {
 
     // ---- Rendering
 
-    public String text(ClusterDcs cluster, Colors colors) {
+    public String text(ClusterDcs cluster, Colors colors, int width) {
         StringBuilder out = new StringBuilder();
         out.append(TimeText.seconds(at, zone)).append("  Press Ctrl-C to exit\n");
         if (trouble != null) {
@@ -143,7 +143,7 @@ public final class LiveScreen {
             MemberTable table = MemberTable.of(cluster, List.of(seen), zone);
             out.append(
                             OutputFormat.PRETTY.render(
-                                    table.table(false, false, true), table.header(), true))
+                                    table.table(false, false, true), table.header(), true, width))
                     .append(table.footer());
         }
         if (!lags.isEmpty()) {

@@ -28,8 +28,13 @@ public enum OutputFormat {
     /// @param header the title in the top border of the pretty format; empty for none
     /// @param withoutEmpty omits empty cells in JSON and YAML
     public String render(Table table, String header, boolean withoutEmpty) {
+        return render(table, header, withoutEmpty, Integer.MAX_VALUE);
+    }
+
+    /// @param width the columns that the pretty format may take
+    public String render(Table table, String header, boolean withoutEmpty, int width) {
         return switch (this) {
-            case PRETTY -> PrettyTable.render(shown(table), header);
+            case PRETTY -> PrettyTable.render(shown(table), header, width);
             case TSV -> separated(oneLined(table), "\t");
             case JSON -> Json.spaced(table.maps(withoutEmpty)) + "\n";
             case YAML, YML -> YamlText.of(table.maps(withoutEmpty)) + "\n";

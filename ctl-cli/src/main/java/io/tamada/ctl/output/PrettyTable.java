@@ -1,6 +1,8 @@
 package io.tamada.ctl.output;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// Renders a table with ASCII borders.
 final class PrettyTable {
@@ -32,8 +34,47 @@ final class PrettyTable {
     /// @param header the title in the top border; empty for none. It is truncated to the width of
     ///   the table.
     /// @return the text, ending with a newline
-    static String render(Table table, String header) {
-        return new PrettyTable(table).render(header);
+    static String render(Table table, String header, int width) {
+        PrettyTable whole = new PrettyTable(table);
+        if (whole.rule().length() <= width) {
+            return whole.render(header);
+        }
+        Table brief =
+                table.without(
+                        table.columns().stream()
+                                .filter(Table.Column::detail)
+                                .map(Table.Column::title)
+                                .toList());
+        PrettyTable narrow = new PrettyTable(brief);
+        narrow.shrinkTo(width);
+        return narrow.render(header);
+    }
+
+    /// Narrows the widest columns, whose cells are then wrapped.
+    private void shrinkTo(int width) {
+        for (int excess = rule().length() - width; excess > 0; excess--) {
+            int widest =
+                    IntStream.range(0, widths.length)
+                            .reduce((a, b) -> widths[b] >= widths[a] ? b : a)
+                            .orElseThrow();
+            widths[widest] = Math.max(1, widths[widest] - 1);
+        }
+    }
+
+    /// Breaks at spaces where there are any.
+    private static List<String> wrapped(List<String> lines, int width) {
+        List<String> result = new ArrayList<>();
+        for (String line : lines) {
+            String rest = line;
+            while (width(rest) > width) {
+                int end = rest.offsetByCodePoints(0, width);
+                int space = rest.lastIndexOf(' ', end);
+                result.add(rest.substring(0, space > 0 ? space : end));
+                rest = rest.substring(space > 0 ? space + 1 : end);
+            }
+            result.add(rest);
+        }
+        return result;
     }
 
     private String render(String header) {
@@ -63,7 +104,11 @@ final class PrettyTable {
         return out.toString();
     }
 
-    private void appendRow(StringBuilder out, List<List<String>> row) {
+    private void appendRow(StringBuilder out, List<List<String>> whole) {
+        List<List<String>> row =
+                IntStream.range(0, widths.length)
+                        .mapToObj(i -> wrapped(whole.get(i), widths[i]))
+                        .toList();
         int height = row.stream().mapToInt(List::size).max().orElse(0);
         for (int line = 0; line < Math.max(1, height); line++) {
             out.append('|');

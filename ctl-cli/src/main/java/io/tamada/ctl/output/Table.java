@@ -13,7 +13,17 @@ public record Table(List<Column> columns, List<List<Object>> rows) {
 
     /// @param title the name in machine-readable formats
     /// @param shown the name in the pretty format
-    public record Column(String title, String shown, boolean alignedRight) {
+    /// @param detail whether it is left out of a table that is too wide
+    public record Column(String title, String shown, boolean alignedRight, boolean detail) {
+
+        public Column(String title, String shown, boolean alignedRight) {
+            this(title, shown, alignedRight, false);
+        }
+
+        Column asDetail() {
+            return new Column(title, shown, alignedRight, true);
+        }
+
         public static Column left(String title) {
             return new Column(title, title, false);
         }

@@ -25,6 +25,11 @@ public interface Console {
     /// Whether standard output is a terminal, which enables colors, screen clearing and progress.
     boolean isTerminal();
 
+    /// The width of the terminal.
+    default int columns() {
+        return 80;
+    }
+
     /// Replaces the progress line; an empty text removes it. It is shown only on a terminal.
     void progress(String text);
 

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,31 @@ public final class TerminalConsole implements Console {
     @Override
     public boolean isTerminal() {
         return terminal() != null;
+    }
+
+    /// Java cannot ask the terminal, and shells do not export `COLUMNS`.
+    @Override
+    public int columns() {
+        try {
+            Process stty =
+                    new ProcessBuilder("stty", "size")
+                            .redirectInput(ProcessBuilder.Redirect.INHERIT)
+                            .redirectError(ProcessBuilder.Redirect.DISCARD)
+                            .start();
+            try (BufferedReader size = stty.inputReader()) {
+                if (stty.waitFor(Duration.ofSeconds(2))
+                        && size.readLine() instanceof String line
+                        && line.matches("\\d+ [1-9]\\d{1,3}")) {
+                    return Integer.parseInt(line.substring(line.indexOf(' ') + 1));
+                }
+            } finally {
+                stty.destroy();
+            }
+        } catch (IOException _) { // The usual width applies.
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return Console.super.columns();
     }
 
     /// Since JDK 25, `System.console()` again returns null without a terminal.

@@ -88,6 +88,9 @@ class ConsoleTest {
         tabTo("Switch over");
         browser.type(ENTER);
         signIn("not-it");
+        Eventually.await(
+                "the password is called wrong",
+                () -> text("dialog [role=alert]").contains("password is wrong"));
         signIn(Account.OPERATOR.password());
         awaitMessage("Successfully switched over to \"" + host.name() + "\"");
 

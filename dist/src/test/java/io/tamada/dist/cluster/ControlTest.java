@@ -86,7 +86,7 @@ class ControlTest {
         assertThat(output("topology")).contains("| " + leader + " ").contains("| + pg");
         assertThat(output("dsn")).isEqualTo(address(cluster.member(leader)));
         assertThat(output("dsn", "-m", "pg2")).isEqualTo(address(cluster.member("pg2")));
-        assertThat(output("version", "demo")).contains("pg1: Patroni 4.").contains(" PostgreSQL ");
+        assertThat(output("version", "demo")).contains("pg1: Tamada 0.").contains(" PostgreSQL ");
         assertThat(output("history")).contains("| TL | ");
         assertThat(output("why")).startsWith("Leader: " + leader).contains(leader + ": [");
         Eventually.await(

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.dist.Programs;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
+import io.tamada.harness.YamlText;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.server.EtcdServer;
 import java.io.File;
@@ -36,12 +38,72 @@ class DisasterTest {
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
+    /// Three members on the embedded DCS, with the dynamic configuration of the sample.
+    private Cluster sample() throws Exception {
+        ConfigDocument sample =
+                YamlText.parse(
+                        Files.readString(Path.of("src/main/dist/examples/three-members.yml")));
+        Cluster cluster =
+                clusters.in(folder)
+                        .dynamic(YamlText.format(sample.section("bootstrap").section("dcs")))
+                        .start();
+        cluster.awaitSynchronousStandby();
+        cluster.awaitPrimary().query("CREATE TABLE kept AS SELECT 1 AS n");
+        return cluster;
+    }
+
+    @Test
+    void aMemberWithRemainsOfItsDataIsReinitialized() throws Exception {
+        Cluster cluster = sample();
+        Member member = cluster.standbys().getFirst();
+        member.stop();
+        Files.delete(member.data().resolve("global/pg_control"));
+
+        Procedure way =
+                new Procedure("disaster-recovery.md", "One member lost its data")
+                        .where("node3", member.name());
+        way.runNext("start", member);
+        Eventually.await("the alarm", PATIENCE, () -> cluster.ctl("list").contains("reinit"));
+        way.runNext("reinit", member);
+        way.ends();
+
+        Verdicts.awaitRecovery(cluster);
+        assertThat(count(member)).isEqualTo("1");
+    }
+
+    @Test
+    void theFormerPrimaryIsPromotedByHandWithoutTheDcs() throws Exception {
+        Cluster cluster = sample();
+        Member former = cluster.awaitPrimary();
+        List<Member> others = cluster.standbys();
+        others.forEach(Member::killHost);
+        Eventually.await(
+                "it is read-only",
+                PATIENCE,
+                () -> former.query("SELECT pg_is_in_recovery()").equals("t"));
+
+        Procedure way =
+                new Procedure("disaster-recovery.md", "The DCS is down and writes must resume")
+                        .where("/usr/lib/postgresql/17/bin", Programs.postgres());
+        for (String step : List.of("stop", "start", "promote", "ALTER SYSTEM")) {
+            way.runNext(step, former);
+        }
+        way.ends();
+        former.query("INSERT INTO kept VALUES (2)");
+
+        former.start();
+        for (Member other : others) {
+            other.start();
+        }
+        Verdicts.awaitRecovery(cluster);
+        assertThat(count(cluster.awaitPrimary())).isEqualTo("2");
+    }
+
     @Test
     void twoOfThreeMachinesAreGoneForGood() throws Exception {
-        Cluster cluster = clusters.in(folder).start();
+        Cluster cluster = sample();
         Member left = cluster.standbys().getFirst();
         cluster.configure(Map.of("maximum_lag_on_failover", 12345));
-        cluster.awaitPrimary().query("CREATE TABLE kept AS SELECT 1 AS n");
         Eventually.await("the row is there", () -> count(left).equals("1"));
         List<Member> lost = new ArrayList<>(cluster.members());
         lost.remove(left);

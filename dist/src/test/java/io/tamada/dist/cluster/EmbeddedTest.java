@@ -140,7 +140,13 @@ class EmbeddedTest {
                 leads(
                         on(backend).members(1).build(),
                         application("spring-boot", "example.DatabaseApplication"));
-
+        Eventually.await(
+                "the job has run",
+                () ->
+                        member.log()
+                                .contains(
+                                        "Job on the primary: patroni_primary=1.0 {\"status\":\"UP\""));
+        assertThat(member.log()).contains("This member leads", "\"role\":\"primary\"");
         member.stop();
 
         assertThat(member.postmaster()).isEmpty();

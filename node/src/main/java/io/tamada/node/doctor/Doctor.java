@@ -1,6 +1,6 @@
 package io.tamada.node.doctor;
 
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.ReadResult;
 import java.util.ArrayList;
@@ -53,7 +53,9 @@ public final class Doctor {
     }
 
     /// Returns the findings for a configuration that is too broken for the other checks to run.
-    public static List<Diagnosis> refused(List<Finding> findings) {
-        return ConfigurationCheck.explained(findings);
+    public static List<Diagnosis> refused(LocalConfiguration local) {
+        List<Diagnosis> found = new ArrayList<>(ConfigurationCheck.explained(local.findings()));
+        found.addAll(SecretsCheck.readableFiles(local));
+        return found;
     }
 }

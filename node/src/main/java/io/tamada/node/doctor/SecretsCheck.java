@@ -1,5 +1,6 @@
 package io.tamada.node.doctor;
 
+import io.tamada.configuration.LocalConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -16,20 +17,26 @@ final class SecretsCheck implements Check {
 
     @Override
     public List<Diagnosis> examine(DiagnosticContext context) {
-        List<Diagnosis> found = new ArrayList<>();
-        for (String role : List.of("superuser", "replication", "rewind")) {
-            file(context, role, found);
-        }
+        List<Diagnosis> found = new ArrayList<>(readableFiles(context.local()));
         passwordFile(context, found);
         return found;
     }
 
-    private static void file(DiagnosticContext context, String role, List<Diagnosis> found) {
+    /// Needs no valid configuration.
+    static List<Diagnosis> readableFiles(LocalConfiguration local) {
+        List<Diagnosis> found = new ArrayList<>();
+        for (String role : List.of("superuser", "replication", "rewind")) {
+            file(local, role, found);
+        }
+        return found;
+    }
+
+    private static void file(LocalConfiguration local, String role, List<Diagnosis> found) {
         String[] path = {"postgresql", "authentication", role, "password"};
-        if (context.text(path) == null) {
+        if (local.document().at(path) == null) {
             return;
         }
-        String source = context.local().placeOf(path).source();
+        String source = local.placeOf(path).source();
         try {
             boolean open =
                     Files.exists(Path.of(source))

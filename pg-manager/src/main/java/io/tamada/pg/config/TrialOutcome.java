@@ -10,7 +10,7 @@ sealed interface TrialOutcome {
 
     /// @param warnings what PostgreSQL accepted with a warning, such as an invalid value for a
     ///   parameter of a library
-    /// @param tlsOff whether there are `hostssl` entries that cannot match
+    /// @param tlsOff whether the server would refuse TLS
     record Passed(List<String> warnings, boolean tlsOff) implements TrialOutcome {}
 
     record Failed(String reason) implements TrialOutcome {

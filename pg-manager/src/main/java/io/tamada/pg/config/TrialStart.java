@@ -157,18 +157,30 @@ final class TrialStart {
                 outcome = failed;
             }
         }
-        return outcome instanceof TrialOutcome.Failed(String reason)
-                ? new TrialOutcome.Failed(readable(reason, config))
-                : outcome;
+        return switch (outcome) {
+            case TrialOutcome.Failed(String reason) ->
+                    new TrialOutcome.Failed(readable(reason, config));
+            case TrialOutcome.Passed(List<String> warnings, boolean tlsOff) ->
+                    new TrialOutcome.Passed(
+                            warnings,
+                            tlsOff || postgres(options, "-C", "ssl").out().strip().equals("off"));
+            case TrialOutcome.NotRun _ -> outcome;
+        };
+    }
+
+    private CommandResult postgres(List<String> options, String... first)
+            throws InterruptedException {
+        return runner.run(
+                Command.of(program("postgres"))
+                        .plus(List.of(first))
+                        .plus(List.of("-D", directory.toString()))
+                        .plus(options.stream().map(option -> "--" + option).toList())
+                        .in(directory),
+                Binaries.QUICK);
     }
 
     private TrialOutcome start(List<String> options, Path ident) throws InterruptedException {
-        CommandResult result =
-                runner.run(
-                        Command.of(program("postgres"), "-D", directory.toString())
-                                .plus(options.stream().map(option -> "--" + option).toList())
-                                .in(directory),
-                        Binaries.QUICK);
+        CommandResult result = postgres(options);
         return result.exitCode() < 0
                 ? new TrialOutcome.NotRun(result.problem("postgres"))
                 : TrialOutcome.parse(result.err(), result.exitCode(), ident.toString());

@@ -16,6 +16,7 @@ public final class ServerProcesses {
     private static final Pattern STARTUP = Pattern.compile(": startup( |$)");
     private static final Pattern CHECKPOINTER = Pattern.compile(": checkpointer( |$)");
     private static final Pattern ARCHIVER = Pattern.compile(": archiver( |$)");
+    private static final Pattern IDLE_RECEIVER = Pattern.compile(": wal ?receiver(?!.*streaming)");
     private static final Pattern SENDER = Pattern.compile(": wal ?sender ");
 
     /// Matches the word after the client address in a backend's title.
@@ -34,6 +35,11 @@ public final class ServerProcesses {
 
     public static List<OsProcess> archiver(PostgresInstance instance) {
         return matching(instance, ARCHIVER);
+    }
+
+    /// Whether there is a WAL receiver that has not begun to stream.
+    public static boolean hasIdleReceiver(PostgresInstance instance) {
+        return !matching(instance, IDLE_RECEIVER).isEmpty();
     }
 
     public static List<OsProcess> senders(PostgresInstance instance) {

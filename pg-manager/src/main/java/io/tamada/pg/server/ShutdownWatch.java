@@ -40,6 +40,10 @@ final class ShutdownWatch {
     /// It also waits until all WAL is archived, while clients may be waiting for this server.
     private static final Duration ARCHIVING = Duration.ofSeconds(3);
 
+    /// In recent minor releases, a WAL receiver that waits for its upstream to catch up ignores a
+    /// fast shutdown for a minute. It has nothing to flush.
+    private static final Duration IDLE_RECEIVER = Duration.ofSeconds(2);
+
     private static final Duration STALL_MAX = Duration.ofSeconds(30);
     private static final Duration ASK = Duration.ofMillis(500);
     private static final Pattern SENT = Pattern.compile(" streaming ([0-9A-F]+/[0-9A-F]+)");
@@ -50,6 +54,7 @@ final class ShutdownWatch {
     private final TimeSource time;
     private final ServerStop.Remainder remainder;
     private final Set<String> disconnected = new TreeSet<>();
+    private @Nullable Deadline receiverUntil;
     private boolean blockersTerminated;
     private boolean allTerminated;
     private @Nullable Deadline archiverUntil;
@@ -60,6 +65,7 @@ final class ShutdownWatch {
         this.time = time;
         this.remainder = remainder;
         this.instance = instance;
+        receiverUntil = Deadline.after(time, IDLE_RECEIVER);
         logicalSlots = logicalSlots(instance);
 
         meter =
@@ -104,6 +110,12 @@ final class ShutdownWatch {
     boolean mayGoOn(boolean checkpointWritten) throws InterruptedException {
         if (checkpointWritten && !archiverHandled) {
             limitArchiver();
+        }
+        if (receiverUntil != null && receiverUntil.hasPassed()) {
+            receiverUntil = null;
+            if (ServerProcesses.hasIdleReceiver(instance)) {
+                return false;
+            }
         }
         if (!blockersTerminated && meter.hasStalledFor(BEFORE_CHECKPOINT)) {
             blockersTerminated = true;

@@ -8,6 +8,7 @@ import io.tamada.ha.JournalEntry;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Metric;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.format.ClusterJson;
 import io.tamada.rest.format.JournalJson;
@@ -186,10 +187,8 @@ public final class ReadEndpoints {
         if (known != null && known.status() == status && now - known.madeNanos() < METRICS_NANOS) {
             return known.page();
         }
-        List<JournalEntry> newest = node.journal(1);
-        long entries = newest.isEmpty() ? 0 : newest.getLast().sequence();
         Response page =
-                Response.text(200, MetricsText.of(status, survey.recent(), entries, now))
+                Response.text(200, MetricsText.of(status, survey.recent(), journalEntries(), now))
                         .as("text/plain; version=0.0.4; charset=utf-8");
         metrics = new Metrics(status, now, page);
         return page;
@@ -270,5 +269,21 @@ public final class ReadEndpoints {
         } catch (NumberFormatException e) {
             return 0;
         }
+    }
+
+    private long journalEntries() {
+        List<JournalEntry> newest = node.journal(1);
+        return newest.isEmpty() ? 0 : newest.getLast().sequence();
+    }
+
+    /// The content of `GET /metrics`.
+    public List<Metric> metricValues() throws InterruptedException {
+        return MetricsText.values(
+                node.status(), survey.recent(), journalEntries(), node.time().nanos());
+    }
+
+    /// The content of `GET /patroni`, made of JSON's types alone.
+    public Map<String, @Nullable Object> statusValues() {
+        return Json.parseObject(Json.compact(document(node.status(), node.time().nanos())));
     }
 }

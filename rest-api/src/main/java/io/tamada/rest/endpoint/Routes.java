@@ -578,4 +578,8 @@ public final class Routes implements AutoCloseable {
         absent.close();
         operations.close();
     }
+
+    public ReadEndpoints reads() {
+        return reads;
+    }
 }

@@ -10,12 +10,16 @@ import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.Metric;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.rest.ProductVersion;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +34,9 @@ public final class MetricsText {
     private static final List<PostgresState> STATE_ORDER = List.of(PostgresState.values());
 
     private final StringBuilder out = new StringBuilder(8192);
-    private final String labels;
+    private final List<Metric> samples = new ArrayList<>();
+    private String help = "";
+    private boolean counts;
     private final HaStatus status;
     private final long journalEntries;
     private final long now;
@@ -39,17 +45,22 @@ public final class MetricsText {
         this.status = status;
         this.journalEntries = journalEntries;
         this.now = now;
-        this.labels =
-                "scope=\""
-                        + escaped(status.scope())
-                        + "\",name=\""
-                        + escaped(status.member().name().value())
-                        + "\"";
     }
 
     /// @param journalEntries the sequence number of the newest journal entry
     /// @param health null if there is no recent verdict
     public static String of(
+            HaStatus status, @Nullable ClusterHealth health, long journalEntries, long now) {
+        return page(status, health, journalEntries, now).out.toString();
+    }
+
+    /// The same as values.
+    public static List<Metric> values(
+            HaStatus status, @Nullable ClusterHealth health, long journalEntries, long now) {
+        return List.copyOf(page(status, health, journalEntries, now).samples);
+    }
+
+    private static MetricsText page(
             HaStatus status, @Nullable ClusterHealth health, long journalEntries, long now) {
         MetricsText page = new MetricsText(status, journalEntries, now);
         page.compatible();
@@ -57,7 +68,7 @@ public final class MetricsText {
         if (health != null) {
             page.verdict(health);
         }
-        return page.out.toString();
+        return page;
     }
 
     private static String escaped(String label) {
@@ -178,7 +189,6 @@ public final class MetricsText {
         boolean known = !(status.postgres() instanceof LocalPostgres.Unresponsive) || !isRunning();
         sample(
                 "patroni_postgres_state",
-                "",
                 Integer.toString(known ? STATE_ORDER.indexOf(status.state()) : -1));
     }
 
@@ -233,10 +243,7 @@ public final class MetricsText {
                 "",
                 "counter");
         for (Map.Entry<String, Long> e : new TreeMap<>(status.decisionsByRule()).entrySet()) {
-            sample(
-                    "tamada_decisions_total",
-                    ",rule=\"" + escaped(e.getKey()) + "\"",
-                    Long.toString(e.getValue()));
+            sample("tamada_decisions_total", Long.toString(e.getValue()), "rule", e.getKey());
         }
     }
 
@@ -248,14 +255,10 @@ public final class MetricsText {
                 "",
                 "gauge");
         alarms.stream()
-                .map(a ->
-                        ",code=\""
-                                + escaped(a.code())
-                                + "\",severity=\""
-                                + a.severity().text()
-                                + "\"")
+                .map(a -> List.of(a.code(), a.severity().text()))
                 .distinct()
-                .forEach(labels -> sample(name, labels, "1"));
+                .forEach(kind ->
+                        sample(name, "1", "code", kind.getFirst(), "severity", kind.getLast()));
     }
 
     private void verdict(ClusterHealth health) {
@@ -278,9 +281,9 @@ public final class MetricsText {
                 "",
                 "gauge");
         health.reasons().stream()
-                .map(reason -> ",code=\"" + escaped(reason.alarm().code()) + "\"")
+                .map(reason -> reason.alarm().code())
                 .distinct()
-                .forEach(labels -> sample(name, labels, "1"));
+                .forEach(code -> sample(name, "1", "code", code));
     }
 
     private void turns(TurnTimes times) {
@@ -297,7 +300,7 @@ public final class MetricsText {
     }
 
     private void phase(String name, Duration taken) {
-        sample("tamada_turn_seconds_total", ",phase=\"" + name + "\"", seconds(taken.toNanos()));
+        sample("tamada_turn_seconds_total", seconds(taken.toNanos()), "phase", name);
     }
 
     private long ttlNanos() {
@@ -322,8 +325,9 @@ public final class MetricsText {
                     if (position != null) {
                         sample(
                                 "tamada_member_wal_gap_bytes",
-                                ",member=\"" + escaped(name.value()) + "\"",
-                                Long.toString(Math.max(0, end.minus(position))));
+                                Long.toString(Math.max(0, end.minus(position))),
+                                "member",
+                                name.value());
                     }
                 });
     }
@@ -350,15 +354,17 @@ public final class MetricsText {
 
     private void gauge(String name, String help, String value) {
         head(name, help, "", "gauge");
-        sample(name, "", value);
+        sample(name, value);
     }
 
     private void counter(String name, String help, long value) {
         head(name, help, "", "counter");
-        sample(name, "", Long.toString(value));
+        sample(name, Long.toString(value));
     }
 
     private void head(String name, String help, String comment, String type) {
+        this.help = help;
+        counts = type.equals("counter");
         out.append("# HELP ").append(name).append(' ').append(help).append('\n');
         if (!comment.isEmpty()) {
             out.append(comment).append('\n');
@@ -366,13 +372,17 @@ public final class MetricsText {
         out.append("# TYPE ").append(name).append(' ').append(type).append('\n');
     }
 
-    private void sample(String name, String moreLabels, String value) {
-        out.append(name)
-                .append('{')
-                .append(labels)
-                .append(moreLabels)
-                .append("} ")
-                .append(value)
-                .append('\n');
+    /// @param more the names and values of further labels, alternately
+    private void sample(String name, String value, String... more) {
+        Map<String, String> labels = new LinkedHashMap<>();
+        labels.put("scope", status.scope());
+        labels.put("name", status.member().name().value());
+        for (int i = 0; i < more.length; i += 2) {
+            labels.put(more[i], more[i + 1]);
+        }
+        samples.add(new Metric(name, help, counts, labels, Double.parseDouble(value)));
+        StringJoiner text = new StringJoiner(",", "{", "} ");
+        labels.forEach((label, of) -> text.add(label + "=\"" + escaped(of) + "\""));
+        out.append(name).append(text).append(value).append('\n');
     }
 }

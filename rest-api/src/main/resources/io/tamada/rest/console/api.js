@@ -30,8 +30,8 @@ async function send(path, method, body, signal) {
 }
 
 // Prompts for credentials, once for all waiting requests. Returns false if the user cancels.
-export async function identified() {
-  asking ??= signIn().finally(() => { asking = null; });
+export async function identified(rejected = false) {
+  asking ??= signIn(rejected).finally(() => { asking = null; });
   const given = await asking;
   declined = !given;
   if (!given) return false;
@@ -54,7 +54,7 @@ export async function ask(path, method = "GET", body = null) {
   }
   if (response.status === 401) {
     if (credentials === used) signOut();
-    if (credentials || (!(declined && method === "GET") && await identified())) return ask(path, method, body);
+    if (credentials || (!(declined && method === "GET") && await identified(used !== null))) return ask(path, method, body);
   }
   if (!response.ok) throw new Refused(text || `${response.status} ${response.statusText}`);
   return (response.headers.get("Content-Type") || "").startsWith("application/json") ? JSON.parse(text) : text;

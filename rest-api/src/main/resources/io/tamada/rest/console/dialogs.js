@@ -51,13 +51,14 @@ export function field(label, control, hint = null) {
 }
 
 // Shows the sign-in dialog on top of any open dialog. Resolves to user and password, or to null.
-export function signIn() {
+export function signIn(rejected) {
   return new Promise(resolve => {
     const user = input("text", { autocomplete: "username", required: true });
     const password = input("password", { autocomplete: "current-password" });
     const box = make("dialog", { "aria-labelledby": "sign-in-title" },
       make("form", { method: "dialog", onsubmit: event => { event.preventDefault(); box.close("ok"); } },
         make("h2", { id: "sign-in-title" }, "Authentication required"),
+                rejected && make("p", { class: "bad", role: "alert" }, "The user name or password is wrong."),
         field("User", user), field("Password", password),
         make("div", { class: "buttons" },
           make("button", { type: "button", onclick: () => box.close() }, "Cancel"),

@@ -7,16 +7,16 @@ import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 
 /// Converts configurations from and to YAML.
-final class YamlText {
+public final class YamlText {
 
     private YamlText() {}
 
-    static ConfigDocument parse(String yaml) {
+    public static ConfigDocument parse(String yaml) {
         Map<String, @Nullable Object> root = new Yaml().load(yaml);
         return ConfigDocument.of(root);
     }
 
-    static String format(ConfigDocument settings) {
+    public static String format(ConfigDocument settings) {
         DumperOptions options = new DumperOptions();
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         options.setSplitLines(false);

@@ -440,6 +440,45 @@ public abstract class DcsContract {
         }
 
         @Test
+        void a_key_that_is_created_again_has_none_of_its_earlier_revisions()
+                throws InterruptedException {
+            DistributedConfigStore store = open(A);
+            DistributedConfigStore other = open(B);
+            List<Revision> earlier = List.of(write(store, config(1L)), write(store, config(2L)));
+            applied(other.delete(DcsKey.CONFIG, Precondition.whatever(), by()));
+            for (long value = 3; value < 5; value++) {
+                assertThat(write(other, config(value))).isNotIn(earlier);
+                for (Revision stale : earlier) {
+                    refused(store.write(config(0L), Precondition.at(stale), by()));
+                    refused(store.delete(DcsKey.CONFIG, Precondition.at(stale), by()));
+                }
+            }
+        }
+
+        @Test
+        void another_cluster_is_neither_read_nor_deleted() throws Exception {
+            DistributedConfigStore store = open(A);
+            DistributedConfigStore given = harness().openNeighbor().orElse(null);
+            try (DcsHarness second = given == null ? newHarness() : null;
+                    DistributedConfigStore neighbor =
+                            second == null
+                                    ? Objects.requireNonNull(given)
+                                    : second.open(null, lasting())) {
+                write(neighbor, config(1L));
+                Assumptions.assumeTrue(
+                        second == null || view(store).config() == null,
+                        "a second harness has the same cluster; implement openNeighbor");
+                assertThat(view(store).config()).isNull();
+                write(store, config(2L));
+                applied(store.deleteCluster(by()));
+                assertThat(view(neighbor).config())
+                        .isNotNull()
+                        .extracting(Versioned::value)
+                        .isEqualTo(config(1L).document());
+            }
+        }
+
+        @Test
         void what_reads_as_absent_can_be_written_at_that_revision() throws InterruptedException {
             DistributedConfigStore store = open(A);
             Revision absent = view(store).sync().revision();
@@ -497,6 +536,38 @@ public abstract class DcsContract {
             assertThat(grant.ttl()).isGreaterThanOrEqualTo(lasting());
             assertThat(view(open(B)).leader())
                     .isEqualTo(new LeaderKey.HeldBy(A, grant.revision(), grant.session()));
+        }
+
+        @Test
+        @Execution(ExecutionMode.CONCURRENT)
+        void a_lease_lasts_as_long_as_it_was_granted() throws InterruptedException {
+            DistributedConfigStore store = open(A, brief());
+            Deadline sent = expiryOf(Duration.ZERO);
+            assertLasts(granted(acquire(store, A, brief())), sent);
+        }
+
+        @Test
+        @Execution(ExecutionMode.CONCURRENT)
+        void a_renewal_lasts_as_long_as_it_was_granted() throws InterruptedException {
+            DistributedConfigStore store = open(A, brief());
+            Deadline expiry = expiryOf(brief());
+            LeaseGrant first = granted(acquire(store, A, brief()));
+            harness().pass(brief().dividedBy(2));
+            Deadline sent = expiryOf(Duration.ZERO);
+            assertLasts(renewBefore(expiry, store, first, brief()), sent);
+        }
+
+        /// The holder accepts writes for the granted time from when it sent its request.
+        private void assertLasts(LeaseGrant grant, Deadline sent) throws InterruptedException {
+            DistributedConfigStore other = open(B);
+            long end = sent.atNanos() + grant.ttl().toNanos();
+            while (harness().time().nanos() - end < 0) {
+                LeaseResult result = acquire(other, B);
+                if (harness().time().nanos() - end < 0) {
+                    refused(result);
+                }
+                harness().pass(grant.ttl().dividedBy(50));
+            }
         }
 
         @Test
@@ -883,6 +954,8 @@ public abstract class DcsContract {
             DistributedConfigStore store = open(A);
             LeaseGrant held = granted(acquire(store, A));
             harness().silence(true);
+            // Far more than the calls' deadlines together, because a busy host may stall.
+            Deadline late = expiryOf(harness().patience());
             assertThat(store.renewLeader(new LeaseRenewal(held, lasting()), shortly()))
                     .isInstanceOf(LeaseResult.Unknown.class);
             assertThat(store.keepSession(lasting(), shortly()))
@@ -896,6 +969,7 @@ public abstract class DcsContract {
                     .isInstanceOf(WriteResult.Unknown.class);
             assertThat(store.delete(DcsKey.SYNC, Precondition.whatever(), shortly()))
                     .isInstanceOf(WriteResult.Unknown.class);
+            assertThat(late.hasPassed()).as("the calls have outlasted their deadlines").isFalse();
             harness().silence(false);
         }
 

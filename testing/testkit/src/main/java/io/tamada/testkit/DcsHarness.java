@@ -5,6 +5,7 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The fixture that [DcsContract] needs from a backend: one empty cluster, created for each test.
@@ -18,6 +19,14 @@ public interface DcsHarness extends AutoCloseable {
     /// @param member the local member; null for a tool
     /// @param ttl the TTL of its first session
     DistributedConfigStore open(@Nullable MemberName member, Duration ttl);
+
+    /// Opens a tool's client for another cluster in the same DCS, whose name starts with this
+    /// cluster's name. The contract closes it.
+    ///
+    /// @return empty if the cluster of a second harness is to serve as the neighbor
+    default Optional<DistributedConfigStore> openNeighbor() {
+        return Optional.empty();
+    }
 
     /// The clock that deadlines and sessions are measured by.
     TimeSource time();

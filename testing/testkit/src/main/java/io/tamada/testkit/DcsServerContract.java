@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -99,8 +100,8 @@ public abstract class DcsServerContract extends DcsContract {
 
     private final class Harness implements DcsHarness {
         private final ServerProcess running;
-        private final KeyPaths paths =
-                KeyPaths.of("/service", "scope" + SCOPES.incrementAndGet(), null);
+        private final String scope = "scope" + SCOPES.incrementAndGet();
+        private final KeyPaths paths = KeyPaths.of("/service", scope, null);
 
         Harness(ServerProcess running) {
             this.running = running;
@@ -114,6 +115,16 @@ public abstract class DcsServerContract extends DcsContract {
         @Override
         public DistributedConfigStore open(@Nullable MemberName member, Duration ttl) {
             return DcsServerContract.this.open(running.port(), paths, member, ttl);
+        }
+
+        @Override
+        public Optional<DistributedConfigStore> openNeighbor() {
+            return Optional.of(
+                    DcsServerContract.this.open(
+                            running.port(),
+                            KeyPaths.of("/service", scope + "b", null),
+                            null,
+                            ttl()));
         }
 
         @Override

@@ -1,10 +1,14 @@
-package io.tamada.pg;
+package io.tamada.testkit.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.dcs.LeaseKeeper;
+import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
@@ -17,21 +21,26 @@ import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.InMemoryStore;
+import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.StoreFaults;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What the engine relies on, whatever stands behind the port.
-abstract class PostgresContract {
+public abstract class PostgresContract {
 
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    protected PostgresContract() {}
+
     /// A world with empty members.
-    interface World {
+    public interface World {
         PostgresControl member(String name);
 
         /// How others reach that member.
@@ -52,7 +61,26 @@ abstract class PostgresContract {
         void crash(String name);
     }
 
-    abstract World world();
+    protected abstract World world();
+
+    private static HeldLease lease(boolean held) throws InterruptedException {
+        ManualTime time = new ManualTime();
+        MemberName self = MemberName.of("a");
+        LeaseKeeper keeper =
+                new LeaseKeeper(
+                        new InMemoryStore(time)
+                                .dcs(self, PATIENCE, time.jumping(), new StoreFaults()),
+                        time,
+                        PATIENCE);
+        keeper.acquire(
+                new LeaseRequest(self, PATIENCE, LeaseRequest.Mode.IF_FREE),
+                Deadline.after(time, PATIENCE));
+        HeldLease lease = Objects.requireNonNull(keeper.current());
+        if (!held) {
+            keeper.release(Deadline.after(time, PATIENCE));
+        }
+        return lease;
+    }
 
     private LocalPostgres look(String name) {
         try {
@@ -118,11 +146,14 @@ abstract class PostgresContract {
         Lsn written =
                 ((LocalPostgres.Primary) Objects.requireNonNull(recheck("a", primary))).position();
         assertThat(written).isGreaterThan(primary.position());
-        Eventually.await(
-                "the new WAL",
+        BooleanSupplier arrived =
                 () ->
                         recheck("b", seen) instanceof LocalPostgres.Standby now
-                                && !now.position().isBefore(written));
+                                && !now.position().isBefore(written);
+        for (int i = 0; i < 3000 && !arrived.getAsBoolean(); i++) {
+            world().pause();
+        }
+        assertThat(arrived.getAsBoolean()).as("the new WAL has arrived").isTrue();
 
         succeed("a", new PostgresTask.Stop(Mode.FAST, true, null, Reason.SWITCHOVER));
         world().createSlot("b", "a");
@@ -130,7 +161,7 @@ abstract class PostgresContract {
         await("a", LocalPostgres.Standby.class::isInstance);
         var follower = (LocalPostgres.Standby) look("a");
         assertThat(recheck("a", follower)).isNotNull();
-        succeed("b", new PostgresTask.Promote(Leases.held(), PATIENCE));
+        succeed("b", new PostgresTask.Promote(lease(true), PATIENCE));
         assertThat(recheck("b", seen)).isNull();
         await(
                 "a",
@@ -145,9 +176,12 @@ abstract class PostgresContract {
         assertThat(recheck("a", last)).isNull();
     }
 
-    private @Nullable LocalPostgres recheck(String name, LocalPostgres seen)
-            throws InterruptedException {
-        return world().member(name).recheck(seen, world().soon());
+    private @Nullable LocalPostgres recheck(String name, LocalPostgres seen) {
+        try {
+            return world().member(name).recheck(seen, world().soon());
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     @Test
@@ -158,9 +192,9 @@ abstract class PostgresContract {
         await("a", s -> s instanceof LocalPostgres.Stopped d && d.control() != null);
         assertThat(((LocalPostgres.Stopped) look("a")).crashed()).isFalse();
 
-        assertThat(run("b", new PostgresTask.Promote(Leases.lost(), PATIENCE)).succeeded())
+        assertThat(run("b", new PostgresTask.Promote(lease(false), PATIENCE)).succeeded())
                 .isFalse();
-        succeed("b", new PostgresTask.Promote(Leases.held(), PATIENCE));
+        succeed("b", new PostgresTask.Promote(lease(true), PATIENCE));
         assertThat(look("b")).isInstanceOf(LocalPostgres.Primary.class);
         assertThat(world().member("a").divergenceFrom(world().upstream("b"), world().soon()))
                 .isEqualTo(new Divergence.None());

@@ -1,0 +1,87 @@
+package io.tamada.configuration.launch;
+
+import io.tamada.ha.dcs.DcsProvider;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+
+/// Finds the backends of a program that was started with `java -jar`, which ignores the class path
+/// option.
+public final class AdjacentBackends {
+
+    private static final String SERVICE = "META-INF/services/" + DcsProvider.class.getName();
+
+    private AdjacentBackends() {}
+
+    /// Returns the class loader for backends, and makes it the context class loader, through which
+    /// their libraries find their own parts.
+    public static ClassLoader install() {
+        ClassLoader own = AdjacentBackends.class.getClassLoader();
+        String classPath = System.getProperty("java.class.path", "");
+        if (classPath.contains(File.pathSeparator) || !classPath.endsWith(".jar")) {
+            return own;
+        }
+        try {
+            List<URL> found = new ArrayList<>();
+            for (Path jar : beside(Path.of(classPath).toRealPath())) {
+                found.add(jar.toUri().toURL());
+            }
+            ClassLoader loader = new URLClassLoader(found.toArray(URL[]::new), own);
+            Thread.currentThread().setContextClassLoader(loader);
+            return loader;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot list the jars beside " + classPath, e);
+        }
+    }
+
+    /// Returns the jars in the program's directory that register a backend, without Tamada's of
+    /// other releases. If the program's own libraries are there, those of the backends are too.
+    static List<Path> beside(Path program) throws IOException {
+        Attributes own;
+        try (JarFile jar = new JarFile(program.toFile())) {
+            own = attributes(jar);
+        }
+        List<Path> jars;
+        try (Stream<Path> files = Files.list(Objects.requireNonNull(program.getParent()))) {
+            jars =
+                    files.filter(file -> file.toString().endsWith(".jar") && !file.equals(program))
+                            .sorted()
+                            .toList();
+        }
+        return own.containsKey(Attributes.Name.CLASS_PATH)
+                ? jars
+                : jars.stream().filter(jar -> isBackend(jar, own)).toList();
+    }
+
+    private static boolean isBackend(Path file, Attributes program) {
+        try (JarFile jar = new JarFile(file.toFile(), false)) {
+            Attributes found = attributes(jar);
+            boolean ours =
+                    String.valueOf(found.get(Attributes.Name.IMPLEMENTATION_TITLE))
+                            .startsWith("tamada-dcs-");
+            return jar.getEntry(SERVICE) != null
+                    && (!ours
+                            || Objects.equals(
+                                    found.get(Attributes.Name.IMPLEMENTATION_VERSION),
+                                    program.get(Attributes.Name.IMPLEMENTATION_VERSION)));
+        } catch (IOException _) { // If it was needed, the missing backend is reported.
+            return false;
+        }
+    }
+
+    private static Attributes attributes(JarFile jar) throws IOException {
+        Manifest manifest = jar.getManifest();
+        return manifest == null ? new Attributes() : manifest.getMainAttributes();
+    }
+}

@@ -1,0 +1,60 @@
+package io.tamada.configuration.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AdjacentBackendsTest {
+
+    private static final String SERVICE = "META-INF/services/io.tamada.ha.dcs.DcsProvider";
+
+    @TempDir private Path folder;
+
+    private Path jar(String name, String entry, String... attributes) throws IOException {
+        String text = "Manifest-Version: 1.0\n" + String.join("\n", attributes) + "\n";
+        Path file = folder.resolve(name);
+        try (JarOutputStream out =
+                new JarOutputStream(
+                        Files.newOutputStream(file),
+                        new Manifest(
+                                new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8))))) {
+            out.putNextEntry(new JarEntry(entry));
+        }
+        return file;
+    }
+
+    @Test
+    void aSelfContainedProgramGetsOnlyBackends() throws IOException {
+        Path program = jar("agent.jar", "a", "Implementation-Version: 2");
+        Path own =
+                jar(
+                        "b.jar",
+                        SERVICE,
+                        "Implementation-Title: tamada-dcs-etcd",
+                        "Implementation-Version: 2");
+        Path foreign = jar("c.jar", SERVICE, "Implementation-Version: 7");
+        jar("a.jar", SERVICE, "Implementation-Title: tamada-dcs-etcd", "Implementation-Version: 1");
+        jar("unrelated.jar", "a");
+        Files.writeString(folder.resolve("broken.jar"), "no archive");
+
+        assertThat(AdjacentBackends.beside(program)).containsExactly(own, foreign);
+    }
+
+    @Test
+    void aProgramAmongItsLibrariesGetsThemAll() throws IOException {
+        Path program = jar("agent.jar", "a", "Class-Path: library.jar");
+        Path backend = jar("backend.jar", SERVICE);
+        Path library = jar("its-library.jar", "a");
+
+        assertThat(AdjacentBackends.beside(program)).containsExactly(backend, library);
+    }
+}

@@ -1,0 +1,33 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
+import io.tamada.ctl.Ctl;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What the arguments `[CLUSTER] [MEMBER...]` name.
+record Addressed(String cluster, List<String> members) {
+
+    /// The first argument is a member only if the configured cluster has such a member and there is
+    /// no such cluster, so that a command of `patronictl` keeps its meaning.
+    static Addressed by(
+            Ctl ctl, @Nullable String first, List<String> rest, @Nullable Integer group) {
+        String scope = ctl.settings().scope();
+        if (first == null || scope == null || first.equals(scope) || !isMember(ctl, first, group)) {
+            return new Addressed(ctl.clusterName(first), rest);
+        }
+        return new Addressed(scope, Stream.concat(Stream.of(first), rest.stream()).toList());
+    }
+
+    private static boolean isMember(Ctl ctl, String name, @Nullable Integer group) {
+        try (ClusterDcs named = ctl.open(name, group);
+                ClusterDcs configured = ctl.open(null, group)) {
+            return named.readAll().stream().noneMatch(GroupView::exists)
+                    && configured.readAll().stream()
+                            .flatMap(view -> view.members().stream())
+                            .anyMatch(member -> member.name().value().equals(name));
+        }
+    }
+}
