@@ -1,8 +1,14 @@
 /// Reads and validates the configuration: Patroni's YAML files and environment variables.
+// The other modules are built later, so the compiler does not know them yet.
+@SuppressWarnings("module")
 module io.tamada.configuration {
     requires static org.jspecify;
     requires transitive io.tamada.ha;
     requires org.yaml.snakeyaml;
 
     exports io.tamada.configuration;
+    exports io.tamada.configuration.launch to
+            io.tamada.agent,
+            io.tamada.client,
+            io.tamada.ctl;
 }

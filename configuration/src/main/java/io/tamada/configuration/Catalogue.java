@@ -53,7 +53,8 @@ public final class Catalogue {
                         DynamicSettings.ALL)
                 .forEach(all::addAll);
         new TreeMap<>(stores)
-                .forEach((section, described) -> all.addAll(StoreSection.of(section, described)));
+                .forEach(
+                        (section, described) -> all.addAll(BackendSettings.of(section, described)));
         settings = List.copyOf(all);
         for (Setting setting : settings) {
             if (setting.layer() != Layer.DYNAMIC) {

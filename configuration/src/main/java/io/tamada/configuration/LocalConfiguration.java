@@ -1,8 +1,8 @@
 package io.tamada.configuration;
 
+import io.tamada.configuration.launch.BackendJars;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.StoreSetting;
-import io.tamada.ha.limits.BackendJars;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Tags;

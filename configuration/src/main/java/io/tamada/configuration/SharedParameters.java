@@ -62,7 +62,7 @@ final class SharedParameters {
                     setting(
                             shared,
                             count,
-                            "Average number of locks per transaction that shared memory holds.");
+                            "Average number of locks per transaction that shared memory holds. From PostgreSQL 19 on, the default is 128.");
             case TRACK_COMMIT_TIMESTAMP ->
                     setting(shared, FLAG, "Records the commit time of transactions.");
             case MAX_REPLICATION_SLOTS ->

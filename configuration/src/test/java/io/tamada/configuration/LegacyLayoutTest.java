@@ -67,7 +67,7 @@ class LegacyLayoutTest {
     }
 
     @Test
-    void whatStandsInTodaysPlaceCounts() {
+    void theCurrentPlaceOfASettingWinsOverItsOldOne() {
         LocalConfiguration read =
                 Configurations.read(
                         directory,

@@ -108,6 +108,28 @@ class ArchitectureTest {
                                     "")),
                     Map.entry("", Set.of("model", "time", "dcs", "port", "policy", "runtime")));
 
+    /// The packages of `pg-manager`, each of which may use those before it. All may use the public
+    /// values of the root package.
+    private static final List<String> POSTGRES_LAYERS =
+            List.of(
+                    "process",
+                    "hba",
+                    "sql",
+                    "settings",
+                    "storage",
+                    "server",
+                    "wal",
+                    "timeline",
+                    "archive",
+                    "config",
+                    "task",
+                    "rewind",
+                    "bootstrap",
+                    "slot",
+                    "health",
+                    "guard",
+                    "upgrade");
+
     /// Of what users touch, only the agent reaches the machinery, and the machinery does not know
     /// the agent.
     private static final String AGENT = "io.tamada.ha.HaAgent";
@@ -217,6 +239,36 @@ class ArchitectureTest {
                     .allowEmptyShould(true)
                     .check(core);
         });
+    }
+
+    @Test
+    void packagesOfThePostgresManagerAreLayered() {
+        String root = "io.tamada.pg";
+        JavaClasses code =
+                CODE.entrySet().stream()
+                        .filter(module -> module.getKey().name().equals("pg-manager"))
+                        .findFirst()
+                        .orElseThrow()
+                        .getValue();
+        List<String> layers = POSTGRES_LAYERS.stream().map(name -> root + "." + name).toList();
+        assertThat(
+                        code.stream()
+                                .map(JavaClass::getPackageName)
+                                .filter(name -> !name.equals(root))
+                                .distinct())
+                .containsExactlyInAnyOrderElementsOf(layers);
+        for (int i = 0; i < layers.size() - 1; i++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(layers.get(i))
+                    .should()
+                    .dependOnClassesThat(
+                            resideInAnyPackage(
+                                            layers.subList(i + 1, layers.size())
+                                                    .toArray(String[]::new))
+                                    .or(JavaClass.Predicates.simpleName("PostgresManager")))
+                    .check(code);
+        }
     }
 
     @Test

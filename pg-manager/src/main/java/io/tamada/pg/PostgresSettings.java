@@ -2,7 +2,7 @@ package io.tamada.pg;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
-import io.tamada.pg.config.ServerSettings;
+import io.tamada.pg.settings.ServerSettings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

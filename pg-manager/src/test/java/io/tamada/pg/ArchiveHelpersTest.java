@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.pg.archive.ArchiveCommands;
 import io.tamada.pg.archive.Backlog;
 import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -17,6 +17,7 @@ import io.tamada.testkit.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -509,6 +510,7 @@ class ConfigurationTrialTest extends ServerFixture {
     void tlsStaysOnForALoginThatRequiresIt() throws Exception {
         Certificates.Signed own =
                 Certificates.authority(folder.resolve("pki")).sign("server", "127.0.0.1");
+        Files.setPosixFilePermissions(own.key(), PosixFilePermissions.fromString("rw-------"));
         Map<String, String> login =
                 Map.of("username", "super", "password", "secret", "sslmode", "require");
         TestServer one =

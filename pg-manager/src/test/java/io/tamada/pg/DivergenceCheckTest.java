@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.pg.rewind.WalComparison;
-import io.tamada.pg.server.BranchStart;
+import io.tamada.pg.storage.BranchStart;
 import io.tamada.pg.storage.DataDirectory;
 import org.junit.jupiter.api.Test;
 

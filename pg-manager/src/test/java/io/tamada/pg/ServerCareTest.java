@@ -19,7 +19,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.sql.ToolLogin;
+import io.tamada.pg.server.ToolLogin;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;

@@ -266,9 +266,9 @@ class ServerEventsTest extends ServerFixture {
         one.bootstrap(ahead, behind);
         behind.apply(new PostgresOrder.Follow(Upstream.none(), false));
         behind.await("no stream", s -> s instanceof LocalPostgres.Standby b && !b.isStreaming());
-        one.sql("CREATE TABLE t (); SELECT 1");
+        one.sql("CREATE TABLE public.t ()");
         one.sql("SELECT pg_switch_wal()");
-        one.sql("CREATE TABLE u (); SELECT 1");
+        one.sql("CREATE TABLE public.u ()");
         Lsn written = one.primary().position();
         ahead.await(
                 "the WAL",

@@ -3,13 +3,13 @@ package io.tamada.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.StorageFault;
+import io.tamada.pg.health.StorageProbe;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.storage.DataDirectory;
-import io.tamada.pg.storage.StorageProbe;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;

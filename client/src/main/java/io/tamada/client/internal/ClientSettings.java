@@ -1,7 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
-import io.tamada.ha.limits.BackendJars;
+import io.tamada.configuration.launch.BackendJars;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.Values;

@@ -1,4 +1,4 @@
-/// What the two programs share at startup. Internal.
+/// Finds the installed backends, and names a missing one. Internal.
 @NullMarked
 package io.tamada.configuration.launch;
 

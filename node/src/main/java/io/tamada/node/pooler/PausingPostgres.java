@@ -23,7 +23,7 @@ final class PausingPostgres extends RelayedPostgres {
     private static final Duration UPGRADE_MAX = Duration.ofMinutes(30);
 
     private final Poolers own;
-    private final ClusterPause pause;
+    private final PoolerPause pause;
     private final PoolerSettings settings;
 
     /// The pause of a task that has ended, until this member serves again or has a successor.
@@ -35,7 +35,7 @@ final class PausingPostgres extends RelayedPostgres {
     private volatile boolean leads;
 
     PausingPostgres(
-            PostgresControl postgres, Poolers own, ClusterPause pause, PoolerSettings settings) {
+            PostgresControl postgres, Poolers own, PoolerPause pause, PoolerSettings settings) {
         super(postgres);
         this.own = own;
         this.pause = pause;

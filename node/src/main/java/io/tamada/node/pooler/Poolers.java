@@ -47,7 +47,7 @@ public final class Poolers implements AutoCloseable {
 
     private final PoolerSettings settings;
     private final PauseProtocol protocol;
-    private final ClusterPause clusterPause;
+    private final PoolerPause clusterPause;
     private final TimeSource time;
     private final PoolerAlarms alarms;
     private final @Nullable IncludeFile file;
@@ -80,7 +80,7 @@ public final class Poolers implements AutoCloseable {
                         .map(address -> new AdminConsole(psql, address, settings, time))
                         .map(console -> new Instance(console, file, wanted::get, alarms))
                         .toList();
-        clusterPause = new ClusterPause(this, settings, protocol, time);
+        clusterPause = new PoolerPause(this, settings, protocol, time);
     }
 
     /// What the engine gets in place of its PostgreSQL.

@@ -3,11 +3,12 @@ package io.tamada.pg.archive;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.config.Configuration;
-import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.PgVersion;
+import io.tamada.pg.server.StartRecord;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.timeline.OriginFile;
+import io.tamada.pg.wal.WalQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ public final class Backlog {
         List<String> waiting = wal.waiting();
         if (waiting.isEmpty()
                 || instance.data.hasBackupLabel()
-                || Configuration.isCopyOfAnother(instance)) {
+                || StartRecord.isOfAnother(instance)) {
             return;
         }
         ControlData control = instance.control.read(Binaries.QUICK);

@@ -3,6 +3,7 @@ package io.tamada.pg.archive;
 import io.tamada.ha.model.Errors;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.timeline.HistoryFiles;
+import io.tamada.pg.wal.WalQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

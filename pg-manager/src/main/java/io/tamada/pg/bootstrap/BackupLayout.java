@@ -1,8 +1,9 @@
 package io.tamada.pg.bootstrap;
 
-import io.tamada.pg.config.ProgramOptions;
 import io.tamada.pg.process.FileId;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.settings.ProgramOptions;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.DataDirectory;

@@ -2,14 +2,15 @@ package io.tamada.pg.bootstrap;
 
 import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.port.TaskProgress;
-import io.tamada.pg.config.ProgramOptions;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.server.ToolLogin;
+import io.tamada.pg.settings.ProgramOptions;
+import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.sql.ToolLogin;
-import io.tamada.pg.storage.PgVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

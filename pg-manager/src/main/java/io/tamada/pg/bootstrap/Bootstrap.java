@@ -8,21 +8,23 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.config.Configuration;
-import io.tamada.pg.config.ShellWords;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
-import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
-import io.tamada.pg.server.ServerStart;
-import io.tamada.pg.server.ServerStop;
+import io.tamada.pg.server.TemporaryLogin;
+import io.tamada.pg.server.ToolLogin;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.BootstrapSettings;
+import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.sql.ToolLogin;
 import io.tamada.pg.storage.DataRemoval;
 import io.tamada.pg.storage.Intent;
+import io.tamada.pg.task.ServerStart;
+import io.tamada.pg.task.ServerStop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -247,7 +249,7 @@ public final class Bootstrap {
         memory.creation.bootstrapEnds();
         memory.callbacks.reported(MemberRole.PRIMARY);
         memory.role.assume(MemberRole.PRIMARY);
-        saveBackups(instance);
+        Configuration.saveBackups(instance);
         configuration.started(instance);
         configuration.becomeOrdinary(instance);
         callbacks.call(instance.settings, Callbacks.Event.ON_START, MemberRole.PRIMARY);
@@ -276,17 +278,6 @@ public final class Bootstrap {
             return result.succeeded()
                     ? null
                     : new TaskResult.Failed(result.problem("post_bootstrap"), true);
-        }
-    }
-
-    public static void saveBackups(PostgresInstance instance) {
-        try {
-            instance.files.saveBackups();
-        } catch (IOException e) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "Could not back up the configuration files: {0}",
-                    e.toString());
         }
     }
 

@@ -2,11 +2,11 @@ package io.tamada.pg.bootstrap;
 
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.Credentials;
-import io.tamada.pg.config.ProgramOptions;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.PgVersion;
+import io.tamada.pg.settings.ProgramOptions;
+import io.tamada.pg.sql.PgVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.tamada.pg.bootstrap;
 
 import io.tamada.pg.Credentials;
 import io.tamada.pg.Secret;
-import io.tamada.pg.config.ServerSettings;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.PgVersion;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.tamada.pg.config;
 
-import io.tamada.pg.archive.ArchiveCommands;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,8 +18,6 @@ import java.util.regex.Pattern;
 final class CommandTrial {
 
     private static final String RESTORE = "restore_command";
-
-    static final Set<String> NAMES = Set.of(RESTORE, "recovery_end_command");
 
     /// The shell reports a missing program at once. A slow archive is no objection.
     private static final Duration TIMEOUT = Duration.ofSeconds(2);

@@ -2,6 +2,8 @@ package io.tamada.pg.config;
 
 import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.LocalAddress;
 import java.util.ArrayList;
 import java.util.Collections;

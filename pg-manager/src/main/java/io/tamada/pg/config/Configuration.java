@@ -10,19 +10,23 @@ import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.ConfigurationCheck;
-import io.tamada.pg.bootstrap.Bootstrap;
 import io.tamada.pg.config.ConfigWriter.Plan;
 import io.tamada.pg.process.Background;
-import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.StartErrors;
+import io.tamada.pg.server.StartRecord;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.Parameters;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.ControlFile;
-import io.tamada.pg.storage.PgVersion;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -326,7 +330,7 @@ public final class Configuration implements AutoCloseable {
         if (separate) {
             // A new member gets its access rules from these copies, which must not undo a
             // revocation.
-            Bootstrap.saveBackups(instance);
+            saveBackups(instance);
         }
         if (pending) {
             recheckPending(instance);
@@ -576,8 +580,14 @@ public final class Configuration implements AutoCloseable {
         gate.trials.close();
     }
 
-    /// Whether another member's server was the last to run on this data, as in a disk snapshot.
-    public static boolean isCopyOfAnother(PostgresInstance instance) {
-        return StartRecord.isOfAnother(instance);
+    public static void saveBackups(PostgresInstance instance) {
+        try {
+            instance.files.saveBackups();
+        } catch (IOException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not back up the configuration files: {0}",
+                    e.toString());
+        }
     }
 }

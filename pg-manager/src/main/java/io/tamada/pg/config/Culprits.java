@@ -1,5 +1,6 @@
 package io.tamada.pg.config;
 
+import io.tamada.pg.settings.ServerConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.Values;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

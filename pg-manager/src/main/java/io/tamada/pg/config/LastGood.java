@@ -2,6 +2,9 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.StartRecord;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerConfig;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -2,6 +2,7 @@ package io.tamada.pg.config;
 
 import io.tamada.pg.Credentials;
 import io.tamada.pg.hba.HbaRules;
+import io.tamada.pg.settings.ServerSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

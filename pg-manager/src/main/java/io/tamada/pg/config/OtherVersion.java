@@ -2,6 +2,8 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.MemberRole;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.Parameters;
+import io.tamada.pg.settings.ServerConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,8 +9,9 @@ import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.PgVersion;
 import java.io.IOException;
 import java.sql.SQLException;
 

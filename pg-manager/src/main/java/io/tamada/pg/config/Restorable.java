@@ -1,8 +1,8 @@
 package io.tamada.pg.config;
 
 import io.tamada.pg.process.Command;
-import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.Binaries;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;

@@ -2,8 +2,10 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.ReplicationMode;
+import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.settings.Parameters;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Set;

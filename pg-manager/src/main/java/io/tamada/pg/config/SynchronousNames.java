@@ -11,6 +11,7 @@ import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.sql.SQLException;

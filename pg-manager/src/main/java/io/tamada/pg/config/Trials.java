@@ -7,7 +7,7 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.PgVersion;
+import io.tamada.pg.sql.PgVersion;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;

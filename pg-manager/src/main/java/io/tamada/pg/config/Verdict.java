@@ -1,5 +1,6 @@
 package io.tamada.pg.config;
 
+import io.tamada.pg.settings.ServerConfig;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

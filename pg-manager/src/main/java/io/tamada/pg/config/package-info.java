@@ -1,4 +1,4 @@
-/// Settings, and PostgreSQL's configuration files.
+/// Tries, installs and reloads PostgreSQL's configuration.
 @NullMarked
 package io.tamada.pg.config;
 

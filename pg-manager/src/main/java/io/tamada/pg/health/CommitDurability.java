@@ -22,16 +22,6 @@ final class CommitDurability {
              WHERE lower(setting) IN ('local', 'off', 'false', 'no', '0') ORDER BY 1\
             """;
 
-    /// A condition that is cheap enough for every probe. It is true for a default that may weaken
-    /// `synchronous_commit`, and for one that hides the server's value from the agent.
-    static final String HAS_DEFAULTS =
-"""
-EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE 'synchronous_commit=%'
-    AND (lower(split_part(entry, '=', 2)) IN ('local', 'off', 'false', 'no', '0')
-        OR (setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = session_user))
-            AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())))))\
-""";
-
     private CommitDurability() {}
 
     /// The result is published, so it has the kinds of these defaults and no names.

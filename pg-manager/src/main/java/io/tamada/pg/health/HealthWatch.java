@@ -10,6 +10,8 @@ import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.ProgressMeter;
+import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRuntimeState;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.tamada.pg.rewind;
 
-import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.DataDirectory;

@@ -23,7 +23,7 @@ public final class CallbackState {
     }
 
     /// A standby leader that has stopped has lost its role.
-    void stopped() {
+    public void stopped() {
         state.updateAndGet(s ->
                 s.role() == MemberRole.STANDBY_LEADER
                         ? new State(MemberRole.DEMOTED, s.deferred())
@@ -36,12 +36,12 @@ public final class CallbackState {
                 s -> s.role() == null ? s : new State(MemberRole.UNINITIALIZED, s.deferred()));
     }
 
-    void defer(Callbacks.Event event) {
+    public void defer(Callbacks.Event event) {
         state.updateAndGet(s -> new State(s.role(), event));
     }
 
     /// Returns the deferred callback once; null for none.
-    Callbacks.@Nullable Event takeDeferred() {
+    public Callbacks.@Nullable Event takeDeferred() {
         return state.getAndUpdate(s -> new State(s.role(), null)).deferred();
     }
 }

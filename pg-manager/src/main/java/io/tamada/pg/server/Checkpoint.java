@@ -31,7 +31,7 @@ public final class Checkpoint {
     }
 
     /// Like [#run], and also writes unlogged tables where the server can, as a shutdown must.
-    static boolean beforeShutdown(
+    public static boolean beforeShutdown(
             PostgresInstance instance, @Nullable Duration atMost, BooleanSupplier giveUp)
             throws InterruptedException {
         return run(

@@ -1,6 +1,5 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.health.ServerProcesses;
 import io.tamada.pg.process.OsProcess;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;

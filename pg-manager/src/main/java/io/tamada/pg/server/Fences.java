@@ -10,11 +10,11 @@ public final class Fences {
 
     private final AtomicLong count = new AtomicLong();
 
-    interface Launch {
+    public interface Launch {
         @Nullable OsProcess run() throws IOException;
     }
 
-    long count() {
+    public long count() {
         return count.get();
     }
 
@@ -24,7 +24,7 @@ public final class Fences {
     }
 
     /// @param seen the count when the task began
-    synchronized @Nullable OsProcess launchUnlessFenced(long seen, Launch launch)
+    public synchronized @Nullable OsProcess launchUnlessFenced(long seen, Launch launch)
             throws IOException {
         if (count.get() != seen) {
             throw new IOException("the server was fenced during startup");

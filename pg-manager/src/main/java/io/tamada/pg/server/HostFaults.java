@@ -4,6 +4,7 @@ import io.tamada.ha.model.HostFault;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -37,7 +38,7 @@ public final class HostFaults {
     private volatile long helperTime = SPAWN_HELPER.toFile().lastModified();
 
     /// Whether an error may pass without a change of the configuration or the permissions.
-    static boolean mayPass(IOException e) {
+    public static boolean mayPass(IOException e) {
         return !(e instanceof AccessDeniedException
                 || e instanceof NoSuchFileException
                 || e instanceof NotDirectoryException

@@ -1,6 +1,6 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.config.Parameters;
+import io.tamada.pg.settings.Parameters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ public final class LockFiles {
 
     /// Removes the lock files of the sockets that the server will create, unless they belong to
     /// another server.
-    void releaseSockets(Parameters written) throws IOException, InterruptedException {
+    public void releaseSockets(Parameters written) throws IOException, InterruptedException {
         String parameter = "unix_socket_directories";
         // Asking the server binary takes longer.
         String own =

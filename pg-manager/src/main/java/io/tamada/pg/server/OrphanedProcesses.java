@@ -2,6 +2,7 @@ package io.tamada.pg.server;
 
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
+import io.tamada.pg.settings.Binaries;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ public final class OrphanedProcesses {
     }
 
     /// Kills these processes. Use only when the data will be replaced anyway.
-    static void end(PostgresInstance instance) throws InterruptedException {
+    public static void end(PostgresInstance instance) throws InterruptedException {
         boolean _ = instance.writers.kill();
         for (OsProcess process : unrecorded(instance)) {
             process.signal(Signal.KILL);

@@ -1,22 +1,23 @@
 package io.tamada.pg.server;
 
 import io.tamada.pg.Credentials;
-import io.tamada.pg.config.AutoConf;
-import io.tamada.pg.config.ConfigFiles;
-import io.tamada.pg.config.ServerSettings;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.DataWriters;
 import io.tamada.pg.process.HostException;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.LocalAddress;
+import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.AutoConf;
+import io.tamada.pg.storage.ConfigFiles;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.IntentFile;
-import io.tamada.pg.storage.PgVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -243,7 +243,7 @@ public final class Postmaster {
     /// Accepts whatever the path leads to now, because an operator wants its content replaced.
     ///
     /// @return null on success, otherwise the reason
-    synchronized @Nullable String acceptDirectory() {
+    public synchronized @Nullable String acceptDirectory() {
         ServerRecord record = find() == null ? held : null;
         if (record == null || !record.detached()) {
             return null;
@@ -294,7 +294,7 @@ public final class Postmaster {
     }
 
     /// True when the data is used by a server in single-user mode.
-    boolean isSingleUser() {
+    public boolean isSingleUser() {
         PostmasterFile file = fault == null ? PostmasterFile.read(root) : null;
         OsProcess process = file == null || file.pid() > 0 ? null : OsProcess.of(-file.pid());
         return file != null && process != null && isServer(process, file);
@@ -367,7 +367,7 @@ public final class Postmaster {
     }
 
     /// Asks a postmaster to shut down.
-    void shutDown(OsProcess process, Signal signal) {
+    public void shutDown(OsProcess process, Signal signal) {
         if (process.isAlive()) {
             leaving = process;
             process.signal(signal);
@@ -407,7 +407,7 @@ public final class Postmaster {
     /// Waits for the processes that exit just after their postmaster, and kills any others.
     ///
     /// @return true if none is left
-    boolean awaitEnd(Duration atMost) {
+    public boolean awaitEnd(Duration atMost) {
         Set<OsProcess> left = remains();
         if (left.isEmpty()) {
             return true;

@@ -2,8 +2,6 @@ package io.tamada.pg.server;
 
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.health.ProgressMeter;
-import io.tamada.pg.health.ServerProcesses;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;
 import io.tamada.pg.sql.Sql;

@@ -1,6 +1,6 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.config.ServerSettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
 import java.nio.file.Files;

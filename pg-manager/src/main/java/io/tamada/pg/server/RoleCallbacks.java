@@ -1,7 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.model.MemberRole;
-import io.tamada.pg.config.ServerSettings;
+import io.tamada.pg.settings.ServerSettings;
 
 /// Passes the engine's announcements of the role on to the callbacks, unless an event of the server
 /// has already done so.

@@ -39,7 +39,7 @@ public final class ServerLog {
     }
 
     /// Opens the log at its current end. A large file is rotated first.
-    static ServerLog openAt(Path file) throws IOException {
+    public static ServerLog openAt(Path file) throws IOException {
         if (Files.exists(file) && Files.size(file) > ROTATE_BYTES) {
             Files.move(file, older(file), StandardCopyOption.REPLACE_EXISTING);
         }
@@ -92,7 +92,7 @@ public final class ServerLog {
 
     /// Returns the lines since the log was opened that explain why the server exited; empty if
     /// there are none.
-    String complaint() {
+    public String complaint() {
         List<String> lines = tail().lines().map(String::strip).filter(l -> !l.isEmpty()).toList();
         List<String> serious =
                 lines.stream()

@@ -46,11 +46,11 @@ public final class ServerRole {
     }
 
     /// The server starts as a primary, or its promotion has completed.
-    void becomesPrimary() {
+    public void becomesPrimary() {
         state.set(new State(MemberRole.PRIMARY, null, true));
     }
 
-    void startsAsStandby(Source source) {
+    public void startsAsStandby(Source source) {
         state.set(new State(source.role(), source, false));
     }
 

@@ -24,15 +24,15 @@ public final class ServerRun {
     private final AtomicReference<Life> life = new AtomicReference<>(new Life(null, null, null));
     private final AtomicReference<Delay> delay = new AtomicReference<>(Delay.NONE);
 
-    void launched(long nanos) {
+    public void launched(long nanos) {
         delay.updateAndGet(d -> new Delay(nanos, d.unresponsive()));
     }
 
-    void started(OsProcess server) {
+    public void started(OsProcess server) {
         life.updateAndGet(l -> new Life(server, l.leaving(), null));
     }
 
-    void failedToStart(String problem) {
+    public void failedToStart(String problem) {
         life.updateAndGet(l -> new Life(null, l.leaving(), problem));
     }
 

@@ -1,8 +1,5 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.config.FileState;
-import io.tamada.pg.config.OrderedSettings;
-
 /// What the manager remembers between calls, by concern. Each part holds an immutable value and
 /// changes it only through its own transitions. A reader may see an inconsistent combination of two
 /// parts, which the next probe corrects.

@@ -32,7 +32,7 @@ public final class StartObstacles {
     /// A standby has no recovery target, and replay past a target cannot be undone.
     ///
     /// @return null unless a point-in-time recovery was prepared outside the agent
-    static @Nullable String targetedRecovery(PostgresInstance instance)
+    public static @Nullable String targetedRecovery(PostgresInstance instance)
             throws IOException, InterruptedException {
         boolean modern = instance.data.version().atLeast(120_000);
         boolean prepared =

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class TaskProblems {
 
     /// A resolved problem that is still reported for some time.
-    record Notice(Problem problem, Deadline until) {}
+    public record Notice(Problem problem, Deadline until) {}
 
     /// @param notArchived a demotion of the cluster could not archive its last WAL
     /// @param rewind why the last rewind must be retried
@@ -22,15 +22,15 @@ public final class TaskProblems {
 
     private final AtomicReference<State> state = new AtomicReference<>(new State(null, null, null));
 
-    void archivingEnded(@Nullable Problem problem) {
+    public void archivingEnded(@Nullable Problem problem) {
         state.updateAndGet(s -> new State(problem, s.rewind(), s.shutdown()));
     }
 
-    void rewindEnded(@Nullable Problem problem) {
+    public void rewindEnded(@Nullable Problem problem) {
         state.updateAndGet(s -> new State(s.notArchived(), problem, s.shutdown()));
     }
 
-    void shutdownEnded(@Nullable Notice notice) {
+    public void shutdownEnded(@Nullable Notice notice) {
         state.updateAndGet(s -> new State(s.notArchived(), s.rewind(), notice));
     }
 

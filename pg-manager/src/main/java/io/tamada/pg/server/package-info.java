@@ -1,4 +1,4 @@
-/// Starts, stops and promotes the server, and holds its state.
+/// The local server: its processes and what the agent remembers of it.
 @NullMarked
 package io.tamada.pg.server;
 

@@ -2,9 +2,9 @@ package io.tamada.pg.slot;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.bootstrap.SourceCheck;
-import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.ControlFile;

@@ -1,7 +1,6 @@
 package io.tamada.pg.sql;
 
 import io.tamada.pg.Credentials;
-import io.tamada.pg.storage.PgVersion;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +65,7 @@ public final class ConnInfo {
         return this;
     }
 
-    ConnInfo without(String key) {
+    public ConnInfo without(String key) {
         pairs.remove(key);
         return this;
     }

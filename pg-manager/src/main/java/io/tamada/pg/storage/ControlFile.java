@@ -9,7 +9,7 @@ import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.HostException;
-import io.tamada.pg.server.Binaries;
+import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -3,7 +3,6 @@ package io.tamada.pg.storage;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.RuntimeFiles;
-import io.tamada.pg.rewind.RewindTraces;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;

@@ -6,7 +6,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
-import io.tamada.pg.server.Binaries;
+import io.tamada.pg.settings.Binaries;
 import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Matcher;

@@ -1,11 +1,11 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.config.ConfigFiles;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ToolLogin;
 import io.tamada.pg.sql.ServerAddress;
-import io.tamada.pg.sql.ToolLogin;
+import io.tamada.pg.storage.ConfigFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

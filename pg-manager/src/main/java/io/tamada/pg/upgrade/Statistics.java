@@ -2,8 +2,8 @@ package io.tamada.pg.upgrade;
 
 import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ToolLogin;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.sql.ToolLogin;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;

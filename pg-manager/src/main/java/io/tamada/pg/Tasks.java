@@ -1,0 +1,468 @@
+package io.tamada.pg;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskProgress;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.Delivery;
+import io.tamada.pg.bootstrap.Bootstrap;
+import io.tamada.pg.bootstrap.Cloning;
+import io.tamada.pg.config.Configuration;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
+import io.tamada.pg.rewind.CrashRecovery;
+import io.tamada.pg.rewind.Rewind;
+import io.tamada.pg.server.Callbacks;
+import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.OrphanedProcesses;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ServerAlarms;
+import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.slot.LogicalSlotCopy;
+import io.tamada.pg.slot.SlotProof;
+import io.tamada.pg.slot.SlotWal;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.storage.Intent;
+import io.tamada.pg.task.Promotion;
+import io.tamada.pg.task.ServerStart;
+import io.tamada.pg.task.ServerStop;
+import io.tamada.pg.timeline.TargetTimeline;
+import io.tamada.pg.wal.ArchiveCommands;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Dispatches the engine's long-running tasks to the components that implement them.
+final class Tasks {
+
+    private final ServerRuntimeState memory;
+    private final Configuration configuration;
+    private final Callbacks callbacks;
+    private final ServerStart start;
+    private final ServerStop stop;
+    private final Promotion promotion;
+    private final Bootstrap bootstrap;
+    private final Cloning cloning;
+    private final Rewind rewind;
+    private final LogicalSlotCopy logicalSlots;
+    private final SlotProof slotProof;
+    private final Delivery delivery;
+    private final Job settling;
+
+    Tasks(
+            Background background,
+            ServerRuntimeState memory,
+            Configuration configuration,
+            Changes changes,
+            Callbacks callbacks,
+            SlotProof slotProof,
+            Delivery delivery,
+            TargetTimeline target) {
+        TimeSource time = background.time();
+        settling = background.job("settle-server");
+        this.delivery = delivery;
+        this.memory = memory;
+        this.configuration = configuration;
+        this.callbacks = callbacks;
+        start = new ServerStart(time, memory, configuration, changes);
+        stop = new ServerStop(time, memory, changes, callbacks);
+        promotion = new Promotion(background, memory, configuration, changes, target);
+        bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);
+        cloning = new Cloning(memory);
+        rewind = new Rewind(memory, stop, delivery);
+        logicalSlots = new LogicalSlotCopy();
+        this.slotProof = slotProof;
+    }
+
+    TaskResult run(PostgresInstance instance, PostgresTask task, TaskProgress progress)
+            throws InterruptedException {
+        long fence = memory.fences.count();
+        var _ = memory.callbacks.takeDeferred();
+        if (!(task instanceof PostgresTask.Stop || task instanceof PostgresTask.Reinitialize)) {
+            var _ = instance.postmaster.search();
+            String fault = instance.postmaster.fault();
+            if (fault != null) {
+                return new TaskResult.Failed(fault, true);
+            }
+        }
+        boolean replaces =
+                task instanceof PostgresTask.Initialize
+                        || task instanceof PostgresTask.DiscardBootstrap
+                        || task instanceof PostgresTask.Clone;
+        String obstacle = replaces ? endOrphans(instance) : null;
+        if (obstacle != null) {
+            return new TaskResult.Failed(obstacle, true);
+        }
+        return switch (task) {
+            case PostgresTask.Initialize() -> bootstrap.initialize(instance, progress, fence);
+            case PostgresTask.FinishBootstrap() -> bootstrap.finish(instance, progress);
+            case PostgresTask.DiscardBootstrap() -> bootstrap.discard(instance, progress);
+            case PostgresTask.Clone(Upstream source, boolean baseBackupOnly) ->
+                    cloning.clone(instance, source, baseBackupOnly, progress);
+            case PostgresTask.StartPrimary(Duration timeout) ->
+                    start(instance, new ServerStart.Mode.Primary(), timeout, progress, fence);
+            case PostgresTask.StartStandby(Upstream upstream, boolean leading, Duration timeout) ->
+                    start(
+                            instance,
+                            new ServerStart.Mode.Standby(upstream, leading),
+                            timeout,
+                            progress,
+                            fence);
+            case PostgresTask.Stop order -> {
+                ServerStop.How how = ServerStop.How.of(order);
+                TaskResult stopped = stop.halt(instance, how, progress);
+                if (stopped.succeeded()) {
+                    memory.callbacks.stopped();
+                }
+                if (stopped.succeeded() && how.remainder() == ServerStop.Remainder.AGENT) {
+                    delivery.handedOver();
+                }
+                boolean demoted =
+                        stopped.succeeded()
+                                && instance.postmaster.fault() == null
+                                && order.reason() == PostgresTask.Stop.Reason.DEMOTE_CLUSTER;
+                yield demoted ? archiveLastWal(instance, progress) : stopped;
+            }
+            case PostgresTask.Restart(Upstream upstream, Duration timeout) ->
+                    restart(instance, upstream, timeout, progress, fence);
+            case PostgresTask.Promote order -> {
+                String warning = slotProof.warning();
+                TaskResult result =
+                        promotion.promote(
+                                instance,
+                                order,
+                                progress,
+                                () ->
+                                        restart(
+                                                instance,
+                                                Upstream.none(),
+                                                instance.settings.startTimeout,
+                                                progress,
+                                                fence));
+                yield result.succeeded() ? new TaskResult.Succeeded(warning) : result;
+            }
+            case PostgresTask.Rewind(Upstream source) -> {
+                TaskResult result =
+                        delivery.excluding(() -> rewind.run(instance, source, progress));
+                memory.taskProblems.rewindEnded(rewindAlarm(instance, result));
+                yield result;
+            }
+            case PostgresTask.CrashRecovery() -> CrashRecovery.run(instance, memory);
+            case PostgresTask.CopyLogicalSlots(Upstream leader, var names) ->
+                    copySlots(instance, leader, names, progress, fence);
+            case PostgresTask.Reinitialize(Upstream source, boolean baseBackupOnly) ->
+                    delivery.excluding(
+                            () -> reinitialize(instance, source, baseBackupOnly, progress));
+        };
+    }
+
+    /// Makes way for a task that replaces the data. The others wait for an orphaned program
+    /// instead.
+    ///
+    /// @return why the task must not begin; null if it may
+    private static @Nullable String endOrphans(PostgresInstance instance)
+            throws InterruptedException {
+        OrphanedProcesses.end(instance);
+        return OrphanedProcesses.on(instance);
+    }
+
+    private static @Nullable Problem rewindAlarm(PostgresInstance instance, TaskResult result) {
+        if (!(result instanceof TaskResult.Failed(String problem, boolean retry))) {
+            return null;
+        }
+        if (retry) {
+            return ServerAlarms.REWIND_FAILED.problem(
+                    "the data must be rewound, but " + problem,
+                    "check that postgresql.authentication.rewind can log in to the leader, and this host's free space and limits; the agent retries");
+        }
+        // The alarm for half-rewound data does not know the cause.
+        return instance.intents.kind() == Intent.Kind.REWIND
+                ? ServerAlarms.REWIND_FAILED.problem(
+                        problem, "remove the cause before the data is replaced")
+                : null;
+    }
+
+    private TaskResult archiveLastWal(PostgresInstance instance, TaskProgress progress)
+            throws InterruptedException {
+        progress.detail("archiving the shutdown checkpoint");
+        String problem;
+        try {
+            problem = new ArchiveCommands(instance).archiveShutdownCheckpoint();
+        } catch (IOException e) {
+            problem = e.toString();
+        }
+        Problem alarm =
+                problem == null
+                        ? null
+                        : AlarmCode.NOT_ARCHIVED.problem(
+                                MemberStatus.NOT_ARCHIVED + " (" + problem + ")",
+                                "archive the last WAL segments manually before promoting a cluster that restores from the archive");
+        memory.taskProblems.archivingEnded(alarm);
+        return alarm == null ? TaskResult.success() : new TaskResult.Failed(alarm.text(), false);
+    }
+
+    private TaskResult start(
+            PostgresInstance instance,
+            ServerStart.Mode mode,
+            Duration timeout,
+            TaskProgress progress,
+            long fence)
+            throws InterruptedException {
+        progress.state(PostgresState.STARTING);
+        TaskResult result = start.start(instance, mode, timeout, fence);
+        // A member that restarts in another role gets on_role_change instead of on_start.
+        MemberRole previous = memory.callbacks.role();
+        boolean wasOther =
+                previous != null
+                        && previous != MemberRole.UNINITIALIZED
+                        && !Callbacks.isSameRole(previous, memory.role.current());
+        return started(
+                instance,
+                result,
+                wasOther ? Callbacks.Event.ON_ROLE_CHANGE : Callbacks.Event.ON_START,
+                PostgresState.START_FAILED,
+                progress);
+    }
+
+    /// Runs the steps that follow a start, or defers them until the start completes.
+    private TaskResult started(
+            PostgresInstance instance,
+            TaskResult result,
+            Callbacks.Event event,
+            PostgresState whenFailed,
+            TaskProgress progress)
+            throws InterruptedException {
+        switch (result) {
+            case TaskResult.Succeeded _ -> {
+                progress.state(PostgresState.RUNNING);
+                configuration.started(instance);
+                settle(instance);
+                runCallback(instance, event);
+            }
+            case TaskResult.StillStarting _ -> memory.callbacks.defer(event);
+            case TaskResult.Failed _ -> progress.state(whenFailed);
+            case TaskResult.Cancelled _ -> {}
+        }
+        return result;
+    }
+
+    private void settle(PostgresInstance instance) throws InterruptedException {
+        Configuration.saveBackups(instance);
+        if (memory.files.areOutdated()) {
+            configuration.catchUp(instance);
+        }
+    }
+
+    private void runCallback(PostgresInstance instance, Callbacks.Event event) {
+        MemberRole role = memory.role.current();
+        memory.callbacks.reported(role);
+        callbacks.call(instance.settings, event, role);
+    }
+
+    /// Called when a probe finds the server accepting connections. Runs the deferred steps.
+    void seenReady(PostgresInstance instance) {
+        Callbacks.Event event = memory.callbacks.takeDeferred();
+        if (event != null) {
+            runCallback(instance, event);
+        } else if (!memory.files.areOutdated() || memory.creation.isBootstrapping()) {
+            return;
+        }
+        // The probing thread must not wait for disk I/O.
+        if (event != null || !settling.isRunning()) {
+            settling.request(() -> {
+                if (event != null) {
+                    configuration.started(instance);
+                }
+                settle(instance);
+            });
+        }
+    }
+
+    private TaskResult restart(
+            PostgresInstance instance,
+            @Nullable Upstream upstream,
+            Duration timeout,
+            TaskProgress progress,
+            long fence)
+            throws InterruptedException {
+        // A restart for another upstream is the policy's, and does not depend on a trial.
+        boolean runs = instance.postmaster.find() != null;
+        String obstacle = runs ? instance.unstartable() : null;
+        if (runs && obstacle == null) {
+            obstacle =
+                    upstream == null
+                            ? configuration.restartRefusal(instance)
+                            : configuration.restartObstacle(instance);
+        }
+        if (obstacle != null) {
+            return new TaskResult.Failed(
+                    "restart refused, the server keeps running: " + obstacle, true);
+        }
+        boolean standby = instance.data.hasRecoverySignal();
+        Upstream follow = upstream != null ? upstream : memory.role.upstream();
+        TaskProgress restarting =
+                new TaskProgress() {
+                    @Override
+                    public void state(PostgresState state) {
+                        progress.state(PostgresState.RESTARTING);
+                    }
+
+                    @Override
+                    public void detail(String text) {
+                        progress.detail(text);
+                    }
+
+                    @Override
+                    public void beforeStop() throws InterruptedException {
+                        progress.beforeStop();
+                    }
+                };
+        restarting.state(PostgresState.RESTARTING);
+
+        TaskResult stopped =
+                stop.stop(
+                        instance,
+                        new ServerStop.How(
+                                PostgresTask.Stop.Mode.FAST,
+                                true,
+                                null,
+                                null,
+                                false,
+                                ServerStop.Remainder.NEXT_RUN),
+                        restarting);
+        if (!stopped.succeeded()) {
+            progress.state(PostgresState.RESTART_FAILED);
+            return stopped;
+        }
+        ServerStart.Mode mode =
+                !standby
+                        ? new ServerStart.Mode.Primary()
+                        : follow == null
+                                ? new ServerStart.Mode.AsLeft()
+                                : new ServerStart.Mode.Standby(follow, memory.role.isLeading());
+        if (upstream == null) {
+            configuration.retryFallback();
+        }
+        TaskResult result =
+                started(
+                        instance,
+                        start.start(instance, mode, timeout, fence),
+                        Callbacks.Event.ON_RESTART,
+                        PostgresState.RESTART_FAILED,
+                        progress);
+        String fallback =
+                upstream == null && result.succeeded() ? configuration.fallbackReason() : null;
+        return fallback == null
+                ? result
+                : new TaskResult.Failed(
+                        "the server runs with its previous configuration, because with the new one "
+                                + fallback,
+                        true);
+    }
+
+    private TaskResult reinitialize(
+            PostgresInstance instance,
+            Upstream source,
+            boolean baseBackupOnly,
+            TaskProgress progress)
+            throws InterruptedException {
+        String refusal = cloning.refusal(instance, source, baseBackupOnly);
+        if (refusal == null) {
+            refusal = instance.postmaster.acceptDirectory();
+        }
+        if (refusal == null) {
+            // Not earlier: a refused request must not interrupt a rewind.
+            refusal = endOrphans(instance);
+        }
+        if (refusal != null) {
+            return new TaskResult.Failed(refusal, true);
+        }
+        TaskResult stopped =
+                stop.stop(
+                        instance,
+                        new ServerStop.How(
+                                PostgresTask.Stop.Mode.IMMEDIATE,
+                                false,
+                                memory.ordered.cluster().timings().retryTimeout(),
+                                true),
+                        progress);
+        if (!stopped.succeeded()) {
+            return stopped;
+        }
+        String unarchived = delivery.rescue(instance, isOfCluster(instance), false);
+        return unarchived == null
+                ? cloning.reinitialize(instance, source, baseBackupOnly, progress)
+                : new TaskResult.Failed(unarchived, true);
+    }
+
+    private boolean isOfCluster(PostgresInstance instance) throws InterruptedException {
+        ControlData control = instance.control.ifKnown(Binaries.QUICK);
+        return control != null && control.systemId().equals(memory.creation.cluster());
+    }
+
+    private TaskResult copySlots(
+            PostgresInstance instance,
+            Upstream leader,
+            java.util.Set<String> names,
+            TaskProgress progress,
+            long fence)
+            throws InterruptedException {
+        LogicalSlotCopy.Fetched fetched = logicalSlots.fetch(instance, leader, names);
+        if (fetched.problem() != null) {
+            return new TaskResult.Failed(fetched.problem(), true);
+        }
+        ServerAddress address = RecoverySettings.address(leader, instance.settings);
+        Lsn oldest = fetched.oldest();
+        if (address == null || oldest == null) {
+            return TaskResult.success();
+        }
+        try (SlotWal wal = new SlotWal(instance, address, oldest)) {
+            wal.download();
+            return restartWithSlots(instance, leader, fetched.states(), wal, progress, fence);
+        } catch (IOException | SQLException e) {
+            return new TaskResult.Failed(
+                    "could not copy the WAL required by the slots: " + Errors.text(e), true);
+        }
+    }
+
+    private TaskResult restartWithSlots(
+            PostgresInstance instance,
+            Upstream leader,
+            Map<String, byte[]> states,
+            SlotWal wal,
+            TaskProgress progress,
+            long fence)
+            throws InterruptedException {
+        Upstream upstream = memory.role.upstream();
+        TaskResult stopped =
+                stop.stop(
+                        instance,
+                        new ServerStop.How(PostgresTask.Stop.Mode.FAST, false, null, true),
+                        progress);
+        if (!stopped.succeeded()) {
+            return stopped;
+        }
+        slotProof.copied(states.keySet());
+        String problem = logicalSlots.install(instance, states, wal);
+        ServerStart.Mode mode =
+                new ServerStart.Mode.Standby(
+                        upstream != null ? upstream : leader, memory.role.isLeading());
+        TaskResult started = start(instance, mode, instance.settings.startTimeout, progress, fence);
+        return started.succeeded() && problem != null
+                ? new TaskResult.Failed(problem, true)
+                : started;
+    }
+}

@@ -1,0 +1,222 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
+import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Periodically checks that the data and WAL disks accept writes.
+///
+/// A write to a failed disk may never return, so only this object's thread writes. [#fault] returns
+/// the cached result, and also reports an overdue write.
+public final class StorageProbe implements AutoCloseable {
+
+    /// A primary panics if it cannot create a WAL segment of this size.
+    static final long WAL_FILE_BYTES = 16L << 20;
+
+    private static final Duration PAUSE = Duration.ofSeconds(5);
+
+    /// A failed check is repeated after this delay, and reported only if it fails again.
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private static final Duration OVERDUE = Duration.ofSeconds(3);
+    private static final int BLOCK = 8192;
+
+    /// Base backups and `pg_rewind` skip files with this name, in case one is left behind.
+    private static final String NAME = "pgsql_tmp.tamada";
+
+    private final TimeSource time;
+    private final ServerRuntimeState memory;
+    private final Supplier<DataDirectory> data;
+    private final Supplier<@Nullable String> detachment;
+    private final Runnable changed;
+    private final Job.Work upkeep;
+    private final Job job;
+
+    /// Whether the last check has failed.
+    private volatile boolean suspected;
+
+    /// The start time of the write in progress; null if there is none.
+    private volatile @Nullable Long busySince;
+
+    private volatile @Nullable Found found;
+
+    private record Found(String problem, long sinceNanos) {}
+
+    /// @param detachment checks whether the directory is still the server's, and returns why not
+    /// @param changed called when a fault appears or clears
+    /// @param upkeep called periodically, for other disk work that may hang
+    public StorageProbe(
+            Background background,
+            ServerRuntimeState memory,
+            Supplier<DataDirectory> data,
+            Supplier<@Nullable String> detachment,
+            Runnable changed,
+            Job.Work upkeep) {
+        time = background.time();
+        job = background.blockingJob("storage-probe");
+        this.memory = memory;
+        this.data = data;
+        this.detachment = detachment;
+        this.changed = changed;
+        this.upkeep = upkeep;
+    }
+
+    /// Returns the known fault; null if there is none. The first call starts the probe.
+    public @Nullable StorageFault fault() {
+        if (!job.isRunning()) {
+            job.repeat(this::probe);
+        }
+        long now = time.nanos();
+        Long busy = busySince;
+        if (busy != null && now - busy > OVERDUE.toNanos()) {
+            Duration elapsed = Duration.ofNanos(now - busy);
+            return new StorageFault(
+                    "a write to the disk of "
+                            + data.get().root()
+                            + " has been blocked for "
+                            + elapsed.toSeconds()
+                            + " s: check the kernel log and the storage",
+                    false,
+                    elapsed);
+        }
+        Found known = found;
+        return known == null
+                ? null
+                : new StorageFault(
+                        known.problem(), true, Duration.ofNanos(now - known.sinceNanos()));
+    }
+
+    /// @return the pause before the next probe
+    private Duration probe() throws IOException, SQLException, InterruptedException {
+        long begun = time.nanos();
+        boolean detached;
+        String problem;
+        busySince = begun;
+        try {
+            detached = !memory.creation.isFilling() && detachment.get() != null;
+            problem = detached ? null : problem();
+        } finally {
+            busySince = null;
+        }
+        Found before = found;
+        if (problem == null) {
+            found = null;
+        } else if (suspected) {
+            found = new Found(problem, before == null ? begun : before.sinceNanos());
+        }
+        suspected = problem != null;
+        if (detached || (before == null) != (found == null)) {
+            changed.run();
+        }
+        if (!detached) {
+            upkeep.run();
+        }
+        return suspected ? RETRY_DELAY : PAUSE;
+    }
+
+    /// Probes the disks. Returns null if they are healthy or there is no data.
+    private @Nullable String problem() {
+        DataDirectory directory = data.get();
+        if (memory.creation.isFilling() || !directory.hasData()) {
+            return null;
+        }
+        Path wal = directory.walDirectory();
+        List<Path> places =
+                device(wal).equals(device(directory.root()))
+                        ? List.of(wal)
+                        : List.of(wal, directory.root());
+        for (Path place : places) {
+            String problem = problemOf(place, place.equals(wal) ? WAL_FILE_BYTES : 0);
+            if (problem != null) {
+                return problem;
+            }
+        }
+        return null;
+    }
+
+    private static Object device(Path path) {
+        try {
+            return Files.getAttribute(path, "unix:dev");
+        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+            return path;
+        }
+    }
+
+    /// @param room the required free space in bytes
+    private @Nullable String problemOf(Path place, long room) {
+        try {
+            write(place);
+            // This call needs no mount table, which a container or chroot may lack. 0 means
+            // unknown: with no free space at all, the write would have failed.
+            long usable = place.toFile().getUsableSpace();
+            return usable == 0 || usable >= room
+                    ? null
+                    : "the disk of "
+                            + place
+                            + " is full: "
+                            + usable / (1 << 20)
+                            + " MB left, less than one WAL segment; free up space or enlarge the disk";
+        } catch (AccessDeniedException | NoSuchFileException e) {
+            // The directory is being replaced or has another owner. Other checks report that.
+            return null;
+        } catch (IOException e) {
+            return "could not write to the disk of "
+                    + place
+                    + " ("
+                    + Errors.text(e)
+                    + "): free up space or repair the storage";
+        }
+    }
+
+    /// Writes and syncs one block. The file is unlinked immediately, and the directory cannot be
+    /// repopulated while the name exists.
+    private void write(Path place) throws IOException {
+        Path file = place.resolve(NAME);
+        FileChannel channel = memory.creation.unlessFilling(() -> openUnnamed(file));
+        if (channel == null) {
+            return;
+        }
+        try (channel) {
+            ByteBuffer block = ByteBuffer.allocate(BLOCK);
+            while (block.hasRemaining()) {
+                channel.write(block);
+            }
+            channel.force(false);
+        }
+    }
+
+    private static FileChannel openUnnamed(Path file) throws IOException {
+        FileChannel channel =
+                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            Files.delete(file);
+            return channel;
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    /// Stops the probe. A hung write is abandoned with its thread.
+    @Override
+    public void close() {
+        job.interrupt();
+    }
+}

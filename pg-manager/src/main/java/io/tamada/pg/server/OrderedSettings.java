@@ -1,0 +1,59 @@
+package io.tamada.pg.server;
+
+import io.tamada.ha.model.ClusterSettings;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// What the engine has ordered for the configuration files. Only this package takes orders.
+public final class OrderedSettings {
+
+    /// @param configured whether `cluster` was ordered, and is not just expected
+    /// @param synchronousNames null if the user's value applies
+    /// @param feedbackNeeded whether logical slots need `hot_standby_feedback`
+    public record Orders(
+            ClusterSettings cluster,
+            boolean configured,
+            @Nullable String synchronousNames,
+            boolean feedbackNeeded) {}
+
+    private final AtomicReference<Orders> orders =
+            new AtomicReference<>(new Orders(ClusterSettings.DEFAULT, false, null, false));
+
+    public Orders now() {
+        return orders.get();
+    }
+
+    public ClusterSettings cluster() {
+        return now().cluster();
+    }
+
+    /// Uses the last known dynamic configuration until one is ordered.
+    public void expect(ClusterSettings cluster) {
+        orders.updateAndGet(o ->
+                o.configured()
+                        ? o
+                        : new Orders(cluster, false, o.synchronousNames(), o.feedbackNeeded()));
+    }
+
+    /// The names that were found in the files are dropped if the first order is asynchronous.
+    public void configure(ClusterSettings cluster) {
+        orders.updateAndGet(o -> {
+            boolean keepsNames = o.configured() || cluster.replication().isSynchronous();
+            return new Orders(
+                    cluster, true, keepsNames ? o.synchronousNames() : null, o.feedbackNeeded());
+        });
+    }
+
+    public void useSynchronousNames(@Nullable String names) {
+        orders.updateAndGet(
+                o -> new Orders(o.cluster(), o.configured(), names, o.feedbackNeeded()));
+    }
+
+    /// @return true if this is a change
+    public boolean needFeedback(boolean needed) {
+        Orders before =
+                orders.getAndUpdate(
+                        o -> new Orders(o.cluster(), o.configured(), o.synchronousNames(), needed));
+        return before.feedbackNeeded() != needed;
+    }
+}

@@ -1,0 +1,84 @@
+package io.tamada.pg.server;
+
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.Credentials;
+import io.tamada.pg.process.ScratchDirectory;
+import io.tamada.pg.sql.ConnInfo;
+import io.tamada.pg.sql.Pgpass;
+import io.tamada.pg.sql.ServerAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// The login of a PostgreSQL tool, without secrets on its command line. Uses a temporary password
+/// file.
+public final class ToolLogin implements AutoCloseable {
+
+    /// Not the member's name: a base backup with that name would count as the synchronous standby
+    /// and acknowledge commits for data that cannot be promoted yet.
+    private static final String PROGRAM = "tamada";
+
+    private final Path directory;
+    private final String conninfo;
+    private final Map<String, String> environment = new LinkedHashMap<>();
+
+    private ToolLogin(Path directory, String conninfo) {
+        this.directory = directory;
+        this.conninfo = conninfo;
+    }
+
+    public static ToolLogin to(
+            PostgresInstance instance, ServerAddress address, Credentials role, String database)
+            throws IOException, InterruptedException {
+        Path directory = ScratchDirectory.create("tamada-");
+        ConnInfo info =
+                ConnInfo.to(address, role, database)
+                        .put("application_name", PROGRAM)
+                        .without("sslpassword");
+        String text = info.text(instance.version());
+        if (role.sslPassword() != null) {
+            // A service file is the only way to keep sslpassword off the command line.
+            DurableFiles.write(
+                    directory.resolve("service"),
+                    "[tamada]\nsslpassword=" + role.sslPassword().reveal() + "\n",
+                    DurableFiles.OWNER_ONLY);
+            text = text + " service=tamada";
+        }
+        ToolLogin login = new ToolLogin(directory, text);
+        login.environment.put("PGSERVICEFILE", directory.resolve("service").toString());
+        DurableFiles.write(login.passfile(), Pgpass.lines(address, role), DurableFiles.OWNER_ONLY);
+        login.environment.put("PGPASSFILE", login.passfile().toString());
+        if (instance.settings.krbsrvname != null) {
+            login.environment.put("PGKRBSRVNAME", instance.settings.krbsrvname);
+        }
+        return login;
+    }
+
+    private Path passfile() {
+        return directory.resolve("pgpass");
+    }
+
+    /// Returns the directory of the password file, which exists until this object is closed.
+    public Path directory() {
+        return directory;
+    }
+
+    /// The connection string; without secrets.
+    public String conninfo() {
+        return conninfo;
+    }
+
+    public Map<String, String> environment() {
+        return environment;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (String name : new String[] {"pgpass", "service"}) {
+            Files.deleteIfExists(directory.resolve(name));
+        }
+        Files.deleteIfExists(directory);
+    }
+}

@@ -1,0 +1,78 @@
+package io.tamada.pg.settings;
+
+import io.tamada.pg.process.Command;
+import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.sql.PgVersion;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Locates the PostgreSQL binaries on this host.
+public final class Binaries {
+
+    public static final Duration QUICK = Duration.ofSeconds(10);
+
+    private final @Nullable Path binDir;
+    private final Map<String, String> names;
+    private volatile @Nullable PgVersion version;
+
+    public Binaries(ServerSettings settings) {
+        binDir = settings.binDir;
+        names = settings.binNames;
+    }
+
+    /// Returns the path of a binary, or only its name if it is looked up on the PATH.
+    public String path(String program) {
+        String name = names.getOrDefault(program, program);
+        return binDir == null ? name : binDir.resolve(name).toString();
+    }
+
+    public String name(String program) {
+        return names.getOrDefault(program, program);
+    }
+
+    /// Returns null if the binary is executable, otherwise the problem and its remedy.
+    public @Nullable String missing(String program) {
+        String name = names.getOrDefault(program, program);
+        if (binDir != null) {
+            return Files.isExecutable(binDir.resolve(name))
+                    ? null
+                    : "executable "
+                            + name
+                            + " not found in "
+                            + binDir
+                            + ": set postgresql.bin_dir to the directory that contains the "
+                            + "PostgreSQL binaries";
+        }
+        String path = System.getenv("PATH");
+        for (String directory : (path == null ? "" : path).split(File.pathSeparator, -1)) {
+            if (!directory.isEmpty() && Files.isExecutable(Path.of(directory, name))) {
+                return null;
+            }
+        }
+        return "executable "
+                + name
+                + " not found on the PATH: install the PostgreSQL server package or "
+                + "set postgresql.bin_dir";
+    }
+
+    /// The version of `postgres`; unknown when it cannot be run.
+    public PgVersion version(CommandRunner runner) throws InterruptedException {
+        PgVersion known = version;
+        return known != null ? known : versionNow(runner);
+    }
+
+    /// Reads the version again, because the binaries may have been replaced.
+    public PgVersion versionNow(CommandRunner runner) throws InterruptedException {
+        CommandResult result = runner.run(Command.of(path("postgres"), "--version"), QUICK);
+        PgVersion found = result.succeeded() ? PgVersion.parse(result.out()) : PgVersion.UNKNOWN;
+        if (found.isKnown()) {
+            version = found;
+        }
+        return found;
+    }
+}

@@ -1,0 +1,70 @@
+package io.tamada.pg.settings;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The PostgreSQL settings of the `bootstrap` section.
+///
+/// @param initdb options of `initdb`
+/// @param custom the method that replaces `initdb`; null for none
+/// @param hba lines to append to `pg_hba.conf` after `initdb`
+/// @param postCommand the command to run once the new cluster accepts connections; null for none
+public record BootstrapSettings(
+        ProgramOptions initdb,
+        @Nullable Custom custom,
+        List<String> hba,
+        @Nullable String postCommand) {
+
+    /// A custom bootstrap method.
+    ///
+    /// @param command the command line, split as a shell does
+    /// @param arguments additional options, passed as `--name=value`
+    /// @param recoveryConf recovery settings for the first start
+    public record Custom(
+            String name,
+            String command,
+            boolean noParams,
+            boolean keepExistingRecoveryConf,
+            Map<String, String> recoveryConf,
+            Map<String, String> arguments) {}
+
+    private static final List<String> RESERVED =
+            List.of(
+                    "command",
+                    "no_params",
+                    "keep_existing_recovery_conf",
+                    "recovery_conf",
+                    "scope",
+                    "datadir");
+
+    public static BootstrapSettings of(SettingsTree tree) {
+        List<String> hba = tree.lines("pg_hba");
+        String post = tree.command("post_bootstrap");
+        return new BootstrapSettings(
+                tree.options("initdb"),
+                custom(tree),
+                hba == null ? List.of() : hba,
+                post != null ? post : tree.command("post_init"));
+    }
+
+    private static @Nullable Custom custom(SettingsTree tree) {
+        String method = tree.text("method", "initdb");
+        if (method.equals("initdb") || !tree.has(method)) {
+            return null;
+        }
+        SettingsTree section = tree.section(method);
+        String command = section.command("command");
+        if (command == null) {
+            return null;
+        }
+
+        return new Custom(
+                method,
+                command,
+                section.flag("no_params", false),
+                section.flag("keep_existing_recovery_conf", false),
+                section.texts("recovery_conf"),
+                section.methodOptions(RESERVED));
+    }
+}

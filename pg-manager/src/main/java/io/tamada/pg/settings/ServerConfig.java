@@ -1,0 +1,129 @@
+package io.tamada.pg.settings;
+
+import io.tamada.ha.model.MemberRole;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// What the user has configured for the server's files in one role. It is tried, held back and
+/// restored by setting: a parameter, [#HBA], [#IDENT] or [#CUSTOM_CONF]. What the policy orders,
+/// such as the replication source and the synchronous standbys, is not part of it and is never held
+/// back.
+///
+/// @param hba null if the agent leaves the file as it is
+/// @param ident likewise
+/// @param customConf the file to include; null for the base file
+public record ServerConfig(
+        Map<String, String> parameters,
+        @Nullable List<String> hba,
+        @Nullable List<String> ident,
+        @Nullable String customConf) {
+
+    public static final String HBA = "pg_hba";
+    public static final String IDENT = "pg_ident";
+
+    public static final String CUSTOM_CONF = "custom_conf";
+
+    private static final Set<String> OTHER_SETTINGS = Set.of(HBA, IDENT, CUSTOM_CONF);
+
+    /// The member publishes its address, so a server with an earlier one would be unreachable. The
+    /// files may show values of the others that the agent chose, not the user.
+    private static final Set<String> NEVER_HELD =
+            Set.of(
+                    "listen_addresses",
+                    "port",
+                    "cluster_name",
+                    "hot_standby",
+                    "synchronized_standby_slots",
+                    Parameters.SYNCHRONOUS_STANDBY_NAMES);
+
+    public ServerConfig {
+        Map<String, String> sorted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        sorted.putAll(parameters);
+        parameters = Collections.unmodifiableMap(sorted);
+        hba = hba == null || hba.isEmpty() ? null : List.copyOf(hba);
+        ident = ident == null || ident.isEmpty() ? null : List.copyOf(ident);
+    }
+
+    public static ServerConfig of(Parameters parameters, ServerSettings settings, MemberRole role) {
+        return new ServerConfig(
+                parameters.values(),
+                settings.hba.replacing(role),
+                settings.ident.replacing(role),
+                settings.customConf);
+    }
+
+    /// Returns the settings that differ and may be held back, in lower case.
+    public Set<String> changesFrom(ServerConfig other) {
+        Set<String> names = new TreeSet<>(OTHER_SETTINGS);
+        parameters.keySet().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
+        other.parameters.keySet().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
+        names.removeIf(name ->
+                NEVER_HELD.contains(name) || Objects.equals(value(name), other.value(name)));
+        return names;
+    }
+
+    private @Nullable Object value(String setting) {
+        return switch (setting) {
+            case HBA -> hba;
+            case IDENT -> ident;
+            case CUSTOM_CONF -> customConf;
+            default -> parameters.get(setting);
+        };
+    }
+
+    /// Returns a copy in which these settings are as in another configuration.
+    public ServerConfig with(Collection<String> settings, ServerConfig from) {
+        Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        values.putAll(parameters);
+        settings.forEach(name -> values.compute(name, (_, _) -> from.parameters.get(name)));
+        return new ServerConfig(
+                values,
+                settings.contains(HBA) ? from.hba : hba,
+                settings.contains(IDENT) ? from.ident : ident,
+                settings.contains(CUSTOM_CONF) ? from.customConf : customConf);
+    }
+
+    /// Returns a copy with these parameters.
+    public ServerConfig with(Map<String, String> changed) {
+        return with(changed.keySet(), withOnly(changed));
+    }
+
+    /// Returns a copy with no other parameters than these.
+    public ServerConfig withOnly(Map<String, String> values) {
+        return new ServerConfig(values, hba, ident, customConf);
+    }
+
+    static boolean isParameter(String setting) {
+        return !OTHER_SETTINGS.contains(setting);
+    }
+
+    /// Returns the names of settings as they are written in the agent's configuration.
+    public static String paths(Collection<String> settings) {
+        return settings.stream()
+                .sorted()
+                .map(name -> section(name) + name)
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String section(String setting) {
+        if (RecoverySettings.COMMANDS.contains(setting)) {
+            return "postgresql.recovery_conf.";
+        }
+        return isParameter(setting) ? "postgresql.parameters." : "postgresql.";
+    }
+
+    /// The values may contain passwords.
+    @Override
+    public String toString() {
+        return "ServerConfig" + parameters.keySet();
+    }
+}

@@ -1,0 +1,278 @@
+package io.tamada.pg.sql;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.WalSender;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Queries the state of the local server with three short statements in one round trip.
+public final class SqlProbe {
+
+    /// A condition that is cheap enough for every probe. It is true for a default that may weaken
+    /// `synchronous_commit`, and for one that hides the server's value from the agent.
+    private static final String HAS_COMMIT_DEFAULTS =
+"""
+EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE 'synchronous_commit=%'
+    AND (lower(split_part(entry, '=', 2)) IN ('local', 'off', 'false', 'no', '0')
+        OR (setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = session_user))
+            AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())))))\
+""";
+
+    private volatile @Nullable Prepared prepared;
+
+    /// The queries for the server version of a connection.
+    private record Prepared(Connection connection, int version, String queries) {}
+
+    public sealed interface Result {
+        record Answered(Facts facts) implements Result {}
+
+        /// The server is running but does not accept connections at present.
+        record NotYet() implements Result {}
+
+        /// The server did not respond, or returned an error.
+        ///
+        /// @param problem the message of the server or the driver
+        record Failed(String problem) implements Result {}
+    }
+
+    /// @param timeline of a primary; 0 on a standby
+    /// @param controlTimeline of the latest checkpoint
+    /// @param position flushed WAL of a primary; null on a standby
+    /// @param receiver null when no WAL receiver runs
+    public record Facts(
+            int version,
+            boolean standby,
+            SystemId systemId,
+            Instant startedAt,
+            String loadedAt,
+            int timeline,
+            int controlTimeline,
+            @Nullable Lsn position,
+            Lsn received,
+            Lsn replayed,
+            @Nullable Instant replayedAt,
+            boolean replayPaused,
+            boolean rewindable,
+            String synchronousStandbyNames,
+            String synchronousCommit,
+            boolean asynchronousDefaults,
+            String primaryConninfo,
+            boolean restoresFromArchive,
+            @Nullable Receiver receiver,
+            List<WalSender> senders,
+            Map<String, SlotFacts> slots) {}
+
+    public record Receiver(long pid, String status, int timeline, @Nullable Lsn sourceEnd) {}
+
+    public Result ask(KeptSession session, Duration atMost) {
+        try {
+            return new Result.Answered(session.call(atMost, this::query));
+        } catch (SQLException e) {
+            return Sql.isStarting(e) ? new Result.NotYet() : new Result.Failed(Sql.problem(e));
+        }
+    }
+
+    private Facts query(Connection open) throws SQLException {
+        Prepared known = prepared;
+        if (known == null || !known.connection().equals(open)) {
+            int version =
+                    Integer.parseInt(String.valueOf(Sql.one(open, "SHOW server_version_num")));
+            known = new Prepared(open, version, queries(version));
+            prepared = known;
+        }
+        try (Statement statement = open.createStatement()) {
+            statement.execute(known.queries());
+            List<WalSender> senders = new ArrayList<>();
+            Map<String, SlotFacts> slots = new HashMap<>();
+            try (ResultSet rows = statement.getResultSet()) {
+                rows.next();
+                Facts facts = facts(known.version(), rows, senders, slots);
+                statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
+                readSenders(statement, senders);
+                statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
+                try (ResultSet slotRows = statement.getResultSet()) {
+                    readSlots(slotRows, slots);
+                }
+                return facts;
+            }
+        }
+    }
+
+    private static Facts facts(
+            int version, ResultSet r, List<WalSender> senders, Map<String, SlotFacts> slots)
+            throws SQLException {
+        long receiverPid = r.getLong("receiver_pid");
+        Receiver receiver =
+                r.wasNull() || r.getString("receiver_status") == null
+                        ? null
+                        : new Receiver(
+                                receiverPid,
+                                text(r, "receiver_status"),
+                                r.getInt("received_tli"),
+                                lsn(r, "latest_end_lsn"));
+        Lsn replayed = zeroIfNull(lsn(r, "replayed"));
+        Lsn received = r.getBoolean("replayed_all") ? replayed : zeroIfNull(lsn(r, "received"));
+        Lsn written = zeroIfNull(lsn(r, "written"));
+        OffsetDateTime replayedAt = r.getObject("replayed_at", OffsetDateTime.class);
+        return new Facts(
+                version,
+                r.getBoolean("standby"),
+                new SystemId(text(r, "system_id")),
+                r.getObject("started", OffsetDateTime.class).toInstant(),
+                text(r, "loaded"),
+                r.getInt("timeline"),
+                r.getInt("control_timeline"),
+                lsn(r, "position"),
+                Lsn.max(received, written),
+                replayed,
+                replayedAt == null ? null : replayedAt.toInstant(),
+                r.getBoolean("paused"),
+                r.getBoolean("rewindable"),
+                text(r, "sync_names"),
+                text(r, "sync_commit"),
+                r.getBoolean("async_defaults"),
+                text(r, "conninfo"),
+                r.getBoolean("archive"),
+                receiver,
+                senders,
+                slots);
+    }
+
+    private static void readSenders(Statement statement, List<WalSender> into) throws SQLException {
+        try (ResultSet r = statement.getResultSet()) {
+            while (r.next()) {
+                into.add(
+                        new WalSender(
+                                text(r, "application_name"),
+                                text(r, "usename"),
+                                r.getString("client"),
+                                text(r, "state"),
+                                text(r, "sync_state"),
+                                r.getInt("sync_priority"),
+                                lsn(r, "write_lsn"),
+                                lsn(r, "flush_lsn"),
+                                lsn(r, "replay_lsn")));
+            }
+        }
+    }
+
+    public static void readSlots(ResultSet r, Map<String, SlotFacts> into) throws SQLException {
+        while (r.next()) {
+            into.put(
+                    text(r, "slot_name"),
+                    new SlotFacts(
+                            r.getBoolean("logical"),
+                            r.getBoolean("active"),
+                            lsn(r, "position"),
+                            r.getString("database"),
+                            r.getString("plugin"),
+                            r.getBoolean("holds_xmin"),
+                            r.getBoolean("failover"),
+                            r.getBoolean("synced"),
+                            r.getBoolean("lost"),
+                            false));
+        }
+    }
+
+    public static String text(ResultSet r, String column) throws SQLException {
+        String value = r.getString(column);
+        return value == null ? "" : value;
+    }
+
+    public static @Nullable Lsn lsn(ResultSet r, String column) throws SQLException {
+        String value = r.getString(column);
+        return value == null ? null : Lsn.parse(value);
+    }
+
+    private static Lsn zeroIfNull(@Nullable Lsn lsn) {
+        return lsn == null ? Lsn.ZERO : lsn;
+    }
+
+    static String queries(int version) {
+        return OldNames.in(version, facts(version) + ";" + SENDERS + ";" + slots(version));
+    }
+
+    private static String facts(int version) {
+        String written = version >= 130_000 ? "w.written_lsn" : "w.received_lsn";
+        String conninfo = version >= 120_000 ? "current_setting('primary_conninfo')" : "''";
+        // A server that has not received anything yet has replayed all its WAL once it waits for
+        // more. Each of these wait events indicates that.
+        String replayedAll =
+                version >= 100_000
+                        ? """
+                        EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event IN
+                                    ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream', 'RecoveryWalAll'))\
+                        """
+                        : "true";
+        String archive = version >= 120_000 ? "current_setting('restore_command') <> ''" : "false";
+        return """
+        SELECT r.standby, s.system_identifier::text AS system_id, pg_postmaster_start_time() AS started, pg_conf_load_time()::text AS loaded,
+            CASE WHEN r.standby THEN 0 ELSE
+                ('x' || left(pg_walfile_name(pg_current_wal_flush_lsn()), 8))::bit(32)::int END AS timeline,
+            c.timeline_id AS control_timeline,
+            CASE WHEN r.standby THEN NULL ELSE pg_current_wal_flush_lsn()::text END AS position,
+            pg_last_wal_receive_lsn()::text AS received, %s::text AS written,
+            CASE WHEN r.standby AND pg_last_wal_receive_lsn() IS NULL THEN %s ELSE false END AS replayed_all,
+            pg_last_wal_replay_lsn()::text AS replayed, pg_last_xact_replay_timestamp() AS replayed_at,
+            CASE WHEN r.standby THEN pg_is_wal_replay_paused() ELSE false END AS paused,
+            current_setting('wal_log_hints') = 'on' OR current_setting('data_checksums') = 'on' AS rewindable,
+            current_setting('synchronous_standby_names') AS sync_names,
+            current_setting('synchronous_commit') AS sync_commit,
+            NOT r.standby AND %s AS async_defaults,
+            %s AS conninfo, %s AS archive,
+            w.pid AS receiver_pid, %s AS receiver_status, w.received_tli,
+            w.latest_end_lsn::text AS latest_end_lsn
+        FROM (SELECT pg_is_in_recovery() AS standby) r
+            CROSS JOIN pg_control_system() s CROSS JOIN pg_control_checkpoint() c
+            LEFT JOIN pg_stat_wal_receiver w ON true\
+        """
+                .formatted(
+                        written,
+                        replayedAll,
+                        HAS_COMMIT_DEFAULTS,
+                        conninfo,
+                        archive,
+                        RECEIVER_STATUS);
+    }
+
+    /// A receiver calls itself `streaming` while it connects. Since the minor releases of late 2026
+    /// it also does while it waits for an upstream that is behind it, as a diverged standby does
+    /// for ever.
+    private static final String RECEIVER_STATUS =
+"""
+CASE WHEN (SELECT lower(wait_event) FROM pg_stat_get_activity(w.pid) WHERE w.pid IS NOT NULL)
+    IN ('libpqwalreceiverconnect', 'walreceiverupstreamcatchup') THEN 'connecting' ELSE w.status END\
+""";
+
+    private static final String SENDERS =
+            """
+            SELECT application_name, usename::text AS usename, host(client_addr) AS client, state, sync_state,
+                sync_priority, write_lsn::text AS write_lsn, flush_lsn::text AS flush_lsn, replay_lsn::text AS replay_lsn
+            FROM pg_stat_replication WHERE pid <> pg_backend_pid()\
+            """;
+
+    public static String slots(int version) {
+        return """
+        SELECT slot_name::text, slot_type = 'logical' AS logical, active, database::text, plugin::text,
+            coalesce(confirmed_flush_lsn, restart_lsn)::text AS position, xmin IS NOT NULL AS holds_xmin,
+            %s AS failover, %s AS synced, %s AS lost
+        FROM pg_replication_slots WHERE NOT temporary\
+        """
+                .formatted(
+                        version >= 170_000 ? "failover" : "false",
+                        version >= 170_000 ? "synced" : "false",
+                        version >= 130_000 ? "coalesce(wal_status = 'lost', false)" : "false");
+    }
+}

@@ -1,0 +1,229 @@
+package io.tamada.pg.task;
+
+import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskProgress;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.IncompleteSegments;
+import io.tamada.pg.config.Configuration;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Command;
+import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.process.Job;
+import io.tamada.pg.process.Signal;
+import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ProgressMeter;
+import io.tamada.pg.server.ServerProcesses;
+import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.settings.ShellWords;
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.timeline.HistoryFiles;
+import io.tamada.pg.timeline.TargetTimeline;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Promotes a standby to primary on a new timeline.
+public final class Promotion {
+
+    private static final String LEASE_LOST = "lost the leader lease: not promoted";
+    private static final Duration POLL = Duration.ofMillis(5);
+
+    private static final Duration CONFLICT_WAIT = Duration.ofSeconds(2);
+
+    /// Recovery waits for conflicting queries for up to `max_standby_streaming_delay`, which may be
+    /// unlimited.
+    private static final String END_CONFLICTS =
+"""
+SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+WHERE backend_type = 'client backend' AND xact_start IS NOT NULL AND pid <> pg_backend_pid()
+AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
+AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin', 'Buffer')))\
+""";
+
+    private final TimeSource time;
+    private final Job configuring;
+    private final ServerRuntimeState memory;
+    private final Configuration configuration;
+    private final Changes changes;
+    private final TargetTimeline target;
+
+    /// Restarts the standby without an upstream.
+    @FunctionalInterface
+    public interface Restart {
+        TaskResult run() throws InterruptedException;
+    }
+
+    public Promotion(
+            Background background,
+            ServerRuntimeState memory,
+            Configuration configuration,
+            Changes changes,
+            TargetTimeline target) {
+        this.target = target;
+        time = background.time();
+        configuring = background.job("configure-primary");
+        this.memory = memory;
+        this.configuration = configuration;
+        this.changes = changes;
+    }
+
+    /// The timeout of the task limits how long recovery may make no progress.
+    public TaskResult promote(
+            PostgresInstance instance,
+            PostgresTask.Promote task,
+            TaskProgress progress,
+            Restart restart)
+            throws InterruptedException {
+
+        TaskResult.Failed refused = prePromote(instance, progress);
+        if (refused != null) {
+            return refused;
+        }
+
+        try {
+
+            if (!inRecovery(instance)) {
+                return promoted(instance);
+            }
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            new HistoryFiles(instance.data).skip(instance, task.skipped());
+            if (target.pinForPromotion(instance, task.skipped()) && !restarted(restart)) {
+                return new TaskResult.Failed(
+                        "could not restart the standby on its own timeline: not promoted", true);
+            }
+            new IncompleteSegments(instance.data).beforePromotion();
+            refused = order(instance, task.lease());
+            if (refused != null) {
+                return refused;
+            }
+            if (!instance.data.version().atLeast(130_000)) {
+                resumeReplay(instance);
+            }
+            return awaitWritable(instance, task.timeout());
+        } catch (IOException e) {
+            return new TaskResult.Failed("could not write the files for the promotion: " + e, true);
+        } catch (SQLException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            return new TaskResult.Failed(
+                    "PostgreSQL did not respond during promotion: " + Sql.problem(e), true);
+        }
+    }
+
+    private boolean restarted(Restart restart) throws InterruptedException {
+        try {
+            return restart.run().succeeded();
+        } finally {
+            target.unpin();
+        }
+    }
+
+    /// Before PostgreSQL 13, a server with paused replay ignores the promote request.
+    private static void resumeReplay(PostgresInstance instance) {
+        String resume = instance.data.version().atLeast(100_000) ? "pg_wal" : "pg_xlog";
+        try {
+            instance.sql.execute("SELECT " + resume + "_replay_resume()");
+        } catch (SQLException e) {
+            // Recovery has already ended.
+        }
+    }
+
+    /// Creates the signal file and signals the server, as `pg_ctl promote` does.
+    ///
+    /// The server may find the file without the signal, so the lease is checked before the file is
+    /// created. It is checked again afterwards, because a write to a hung disk may outlast the
+    /// lease.
+    private TaskResult.@Nullable Failed order(PostgresInstance instance, HeldLease lease)
+            throws IOException {
+        Path file = instance.data.file("promote");
+        if (!lease.isHeldNow()) {
+            return new TaskResult.Failed(LEASE_LOST, false);
+        }
+        memory.role.mayAcceptWrites();
+        Files.write(file, new byte[0]);
+        boolean held = lease.isHeldNow();
+        if (held && instance.postmaster.signal(Signal.USR1)) {
+            return null;
+        }
+        Files.deleteIfExists(file);
+        // Not a final refusal, which tells the policy that the server never had the request.
+        return new TaskResult.Failed(
+                held ? "PostgreSQL is not running: not promoted" : LEASE_LOST, true);
+    }
+
+    /// A promote request cannot be withdrawn. If the task is cancelled, the server is stopped
+    /// before it accepts writes.
+    private TaskResult awaitWritable(PostgresInstance instance, Duration timeout)
+            throws SQLException, InterruptedException {
+        boolean wanted = false;
+        try {
+            configuration.changeRole(instance, MemberRole.PROMOTED);
+            ProgressMeter meter =
+                    ProgressMeter.ofWork(time, () -> ServerProcesses.startup(instance));
+            Deadline conflicts = Deadline.after(time, CONFLICT_WAIT);
+            while (inRecovery(instance)) {
+                if (conflicts.hasPassed() && instance.data.version().atLeast(100_000)) {
+                    instance.sql.execute(END_CONFLICTS);
+                    conflicts = Deadline.after(time, CONFLICT_WAIT);
+                }
+                if (meter.hasStalledFor(timeout)) {
+                    wanted = true;
+                    return new TaskResult.Failed(
+                            "promotion timed out: PostgreSQL is still in recovery", true);
+                }
+                Thread.sleep(POLL);
+            }
+            wanted = true;
+            return promoted(instance);
+        } catch (SQLException e) {
+            wanted = !Thread.currentThread().isInterrupted();
+            throw e;
+        } finally {
+            if (!wanted) {
+                instance.postmaster.signal(Signal.QUIT);
+            }
+        }
+    }
+
+    private TaskResult promoted(PostgresInstance instance) {
+        memory.role.becomesPrimary();
+        configuration.changeRole(instance, MemberRole.PRIMARY);
+        changes.notifyListeners();
+        // Apply role-specific configuration in the background, so that clients need not wait.
+        configuring.request(() -> {
+            new IncompleteSegments(instance.data).afterPromotion();
+            configuration.catchUp(instance);
+        });
+        return TaskResult.success();
+    }
+
+    private static boolean inRecovery(PostgresInstance instance) throws SQLException {
+        return !"f".equals(instance.sql.one("SELECT pg_is_in_recovery()"));
+    }
+
+    private static TaskResult.@Nullable Failed prePromote(
+            PostgresInstance instance, TaskProgress progress) throws InterruptedException {
+        String script = instance.settings.prePromote;
+        if (script == null || script.isBlank()) {
+            return null;
+        }
+        progress.detail("pre_promote");
+        CommandResult result =
+                instance.runner.run(
+                        Command.of(ShellWords.split(script)), instance.settings.startTimeout);
+        return result.succeeded()
+                ? null
+                : new TaskResult.Failed(result.problem("pre_promote") + ": not promoted", false);
+    }
+}

@@ -1,0 +1,203 @@
+package io.tamada.pg.task;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.Signal;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ProgressMeter;
+import io.tamada.pg.server.ServerAlarms;
+import io.tamada.pg.server.ServerProcesses;
+import io.tamada.pg.sql.SqlProbe;
+import io.tamada.pg.wal.ArchiveCommands;
+import java.io.IOException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Monitors a fast shutdown, which may take any time while it makes progress. If it stalls, the WAL
+/// senders that block it are terminated. Their consumers lose nothing, because the slots remain.
+final class ShutdownWatch {
+
+    private static final System.Logger LOG = System.getLogger(ShutdownWatch.class.getName());
+
+    /// PostgreSQL writes the shutdown checkpoint only when every logical consumer has confirmed
+    /// everything, and every other sender has sent it.
+    private static final Duration BEFORE_CHECKPOINT = Duration.ofSeconds(2);
+
+    /// Afterwards it waits until every standby has confirmed the checkpoint.
+    private static final Duration AFTER_CHECKPOINT = Duration.ofSeconds(5);
+
+    /// It also waits until all WAL is archived, while clients may be waiting for this server.
+    private static final Duration ARCHIVING = Duration.ofSeconds(3);
+
+    /// In recent minor releases, a WAL receiver that waits for its upstream to catch up ignores a
+    /// fast shutdown for a minute. It has nothing to flush.
+    private static final Duration IDLE_RECEIVER = Duration.ofSeconds(2);
+
+    private static final Duration STALL_MAX = Duration.ofSeconds(30);
+    private static final Duration ASK = Duration.ofMillis(500);
+    private static final Pattern SENT = Pattern.compile(" streaming ([0-9A-F]+/[0-9A-F]+)");
+
+    private final PostgresInstance instance;
+    private final Map<Long, String> logicalSlots;
+    private final ProgressMeter meter;
+    private final TimeSource time;
+    private final ServerStop.Remainder remainder;
+    private final Set<String> disconnected = new TreeSet<>();
+    private @Nullable Deadline receiverUntil;
+    private boolean blockersTerminated;
+    private boolean allTerminated;
+    private @Nullable Deadline archiverUntil;
+    private boolean archiverHandled;
+
+    /// Must be created before the server is signalled, while it still accepts queries.
+    ShutdownWatch(PostgresInstance instance, TimeSource time, ServerStop.Remainder remainder) {
+        this.time = time;
+        this.remainder = remainder;
+        this.instance = instance;
+        receiverUntil = Deadline.after(time, IDLE_RECEIVER);
+        logicalSlots = logicalSlots(instance);
+
+        meter =
+                ProgressMeter.ofDisk(
+                        time,
+                        () ->
+                                ServerProcesses.all(instance).stream()
+                                        .filter(p -> !logicalSlots.containsKey(p.pid()))
+                                        .toList());
+    }
+
+    /// How long a shutdown, or the checkpoint before it, may make no progress at all.
+    static Duration stallLimit(PostgresInstance instance) {
+        Duration configured = instance.settings.startTimeout;
+        return configured.compareTo(STALL_MAX) < 0 ? configured : STALL_MAX;
+    }
+
+    private static Map<Long, String> logicalSlots(PostgresInstance instance) {
+        try {
+            return instance.sql.call(
+                    ASK,
+                    connection -> {
+                        Map<Long, String> slots = new HashMap<>();
+                        try (Statement statement = connection.createStatement();
+                                ResultSet rows =
+                                        statement.executeQuery(
+                                                "SELECT active_pid, slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND active")) {
+                            while (rows.next()) {
+                                slots.put(rows.getLong(1), SqlProbe.text(rows, "slot_name"));
+                            }
+                        }
+                        return slots;
+                    });
+        } catch (SQLException e) {
+            return Map.of();
+        }
+    }
+
+    /// Takes the next step if one is due.
+    ///
+    /// @return false if an immediate shutdown is the only option left
+    boolean mayGoOn(boolean checkpointWritten) throws InterruptedException {
+        if (checkpointWritten && !archiverHandled) {
+            limitArchiver();
+        }
+        if (receiverUntil != null && receiverUntil.hasPassed()) {
+            receiverUntil = null;
+            if (ServerProcesses.hasIdleReceiver(instance)) {
+                return false;
+            }
+        }
+        if (!blockersTerminated && meter.hasStalledFor(BEFORE_CHECKPOINT)) {
+            blockersTerminated = true;
+            blockers(ServerProcesses.senders(instance)).forEach(this::terminate);
+        }
+        if (checkpointWritten && !allTerminated && meter.hasStalledFor(AFTER_CHECKPOINT)) {
+            allTerminated = true;
+            ServerProcesses.senders(instance).forEach(this::terminate);
+        }
+        return !meter.hasStalledFor(stallLimit(instance));
+    }
+
+    /// On SIGTERM the archiver finishes its file and begins no other.
+    private void limitArchiver() throws InterruptedException {
+        if (archiverUntil == null) {
+            archiverUntil = Deadline.after(time, ARCHIVING);
+        }
+        archiverHandled = archiverUntil.hasPassed();
+        if (archiverHandled && isArchivedLater()) {
+            for (OsProcess archiver : ServerProcesses.archiver(instance)) {
+                if (archiver.signal(Signal.TERM)) {
+                    LOG.log(
+                            System.Logger.Level.INFO,
+                            "Not waiting for the archiver: the remaining WAL is archived after the next start");
+                }
+            }
+        }
+    }
+
+    private boolean isArchivedLater() throws InterruptedException {
+        return switch (remainder) {
+            case THIS_RUN -> false;
+            case NEXT_RUN -> true;
+            case AGENT -> agentCanArchive();
+        };
+    }
+
+    private boolean agentCanArchive() throws InterruptedException {
+        try {
+            return !new ArchiveCommands(instance).command().isEmpty();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// No more WAL is written, so the senders of healthy standbys all show the same, highest
+    /// position.
+    private List<OsProcess> blockers(List<OsProcess> senders) {
+        Map<OsProcess, Lsn> sent = new HashMap<>();
+        senders.forEach(sender -> sent.put(sender, sent(sender)));
+        Lsn highest = sent.values().stream().reduce(Lsn.ZERO, Lsn::max);
+        return senders.stream()
+                .filter(s -> logicalSlots.containsKey(s.pid()) || !highest.equals(sent.get(s)))
+                .toList();
+    }
+
+    private static Lsn sent(OsProcess sender) {
+        Matcher m = SENT.matcher(sender.title());
+        return m.find() ? Lsn.parse(m.group(1)) : Lsn.ZERO;
+    }
+
+    private void terminate(OsProcess sender) {
+        String slot = logicalSlots.get(sender.pid());
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "The shutdown is making no progress: terminating {0}",
+                slot == null ? sender.title() : "the WAL sender of logical slot " + slot);
+        if (sender.signal(Signal.TERM) && slot != null) {
+            disconnected.add(slot);
+        }
+    }
+
+    /// Returns a notice for operators; null if there is none.
+    @Nullable Problem notice() {
+        return disconnected.isEmpty()
+                ? null
+                : ServerAlarms.SHUTDOWN_BLOCKED.problem(
+                        "the consumers of logical slots "
+                                + disconnected
+                                + " blocked the last shutdown and were disconnected",
+                        "check that they confirm the changes they receive");
+    }
+}

@@ -1,0 +1,5 @@
+/// Starts, stops and promotes the server.
+@NullMarked
+package io.tamada.pg.task;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,181 @@
+package io.tamada.pg.wal;
+
+import io.tamada.ha.model.Values;
+import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.storage.ControlFile;
+import io.tamada.pg.storage.DataRemoval;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the server's `archive_command` and `restore_command` in its stead.
+public final class ArchiveCommands {
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("%([pfr%])");
+
+    private final PostgresInstance instance;
+
+    public ArchiveCommands(PostgresInstance instance) {
+        this.instance = instance;
+    }
+
+    /// Archives all WAL up to the shutdown checkpoint of the stopped server. PostgreSQL does not
+    /// archive the segment with that record, so a cluster that restores from the archive would be
+    /// promoted without it.
+    ///
+    /// @return null on success or if archiving is off, otherwise the reason
+    public @Nullable String archiveShutdownCheckpoint() throws IOException, InterruptedException {
+        if (!isOn()) {
+            return null;
+        }
+        String command = command();
+        if (command.isEmpty()) {
+            return instance.configured("archive_library").isEmpty()
+                    ? null
+                    : "the agent cannot run archive_library";
+        }
+        ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
+        String segment =
+                control == null ? null : control.values().get("Latest checkpoint's REDO WAL file");
+        if (control == null || segment == null || control.control().shutdown() == null) {
+            return "PostgreSQL did not write a shutdown checkpoint";
+        }
+        // The segment must never be continued on this timeline.
+        instance.files.markStandby(instance.version());
+        WalQueue wal = new WalQueue(instance.data.walDirectory());
+        for (String name :
+                Stream.concat(wal.waiting().stream(), Stream.of(segment)).distinct().toList()) {
+            String problem = archive(instance.runner, command, wal.file(name));
+            if (problem != null) {
+                return problem;
+            }
+            wal.markDone(name);
+        }
+        Files.write(wal.statuses().resolve(segment + ".done"), new byte[0]);
+        return null;
+    }
+
+    private boolean isOn() throws IOException, InterruptedException {
+        return Set.of("on", "always").contains(asPrimary("archive_mode"));
+    }
+
+    /// False also if the configuration cannot be read.
+    public boolean isOff() throws IOException, InterruptedException {
+        return asPrimary("archive_mode").equals("off");
+    }
+
+    /// Returns the `archive_command`; empty if there is none, archiving is off or a library does
+    /// it.
+    public String command() throws IOException, InterruptedException {
+        String command =
+                isOn() && asPrimary("archive_library").isEmpty()
+                        ? asPrimary("archive_command")
+                        : "";
+        return command.equals("(disabled)") ? "" : command;
+    }
+
+    /// A standby's files may have a value for its role that discards WAL.
+    private String asPrimary(String name) throws IOException, InterruptedException {
+        var parameters = instance.settings.parameters;
+        String value = parameters.byRole().getOrDefault("primary", Map.of()).get(name);
+        Map<String, String> base = parameters.base();
+        if (value == null
+                && parameters.byRole().values().stream().anyMatch(role -> role.containsKey(name))) {
+            value = base == null ? "" : base.getOrDefault(name, "");
+        }
+        if (value == null) {
+            return instance.configured(name);
+        }
+        return name.equals("archive_mode")
+                ? Values.bool(value).map(on -> on ? "on" : "off").orElse(value)
+                : value;
+    }
+
+    /// The result omits the command's output, because it is published and must contain no secrets.
+    ///
+    /// @return null on success
+    public @Nullable String archive(CommandRunner runner, String command, Path file)
+            throws InterruptedException {
+        if (command.isEmpty()) {
+            return "there is no archive_command that the agent could run";
+        }
+        CommandResult result =
+                runner.runInSession(
+                        ServerShell.command(
+                                instance, command, String.valueOf(file.getFileName()), file, true),
+                        instance.settings.startTimeout);
+        return result.succeeded()
+                ? null
+                : new CommandResult(result.exitCode(), "", "")
+                        .problem("archive_command for " + file.getFileName());
+    }
+
+    public boolean restore(String command, String wal) throws InterruptedException {
+        return instance.writers
+                .run(
+                        ServerShell.command(
+                                instance,
+                                command,
+                                wal,
+                                instance.data.walDirectory().resolve(wal),
+                                true))
+                .succeeded();
+    }
+
+    /// Whether this `restore_command` returns a file.
+    public boolean has(String command, String name) throws IOException, InterruptedException {
+        return tryRestore(command, name, instance.settings.startTimeout).succeeded();
+    }
+
+    /// Restores a file to a temporary directory, and deletes it. A command that leaves no file has
+    /// failed.
+    public CommandResult tryRestore(String command, String name, Duration timeout)
+            throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory("tamada-trial-");
+        try {
+            Path file = directory.resolve(name);
+            CommandResult result = fetch(new CommandRunner(), command, name, file, timeout);
+            return result.succeeded() && !Files.exists(file)
+                    ? new CommandResult(1, "", "")
+                    : result;
+        } finally {
+            DataRemoval.deleteTree(directory);
+        }
+    }
+
+    /// Restores one file for the agent's own use. What the command leaves running would prefetch
+    /// WAL that nobody reads, so it is ended.
+    public CommandResult fetch(
+            CommandRunner runner, String command, String name, Path file, Duration timeout)
+            throws InterruptedException {
+        return runner.runWithoutLeftovers(
+                ServerShell.command(instance, command, name, file, false), timeout);
+    }
+
+    /// `%p` is the path, `%f` the name, `%r` a WAL file older than any, `%%` a percent sign.
+    public static String fill(String command, String wal, String path) {
+        StringBuilder line = new StringBuilder();
+        Matcher m = PLACEHOLDER.matcher(command);
+        while (m.find()) {
+            String value =
+                    switch (m.group(1)) {
+                        case "p" -> path;
+                        case "f" -> wal;
+                        case "r" -> "000000010000000000000001";
+                        default -> "%";
+                    };
+            m.appendReplacement(line, Matcher.quoteReplacement(value));
+        }
+        return m.appendTail(line).toString();
+    }
+}

@@ -1,0 +1,69 @@
+package io.tamada.pg.wal;
+
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+
+/// Copies of files that wait for the archive. They are beside the data directory, where a rewind or
+/// a new clone leaves them, and apart by system identifier, so that they never reach the archive of
+/// another cluster.
+public final class Spool {
+
+    private final Path root;
+    public final WalQueue queue;
+
+    public Spool(DataDirectory data, SystemId systemId) {
+        root = root(data);
+        queue = new WalQueue(root.resolve(systemId.value()));
+    }
+
+    /// Returns the spool for the present data.
+    public static Spool of(PostgresInstance instance) throws IOException, InterruptedException {
+        ControlData control = instance.control.read(Binaries.QUICK);
+        if (control == null) {
+            throw new IOException("could not read the control file");
+        }
+        return new Spool(instance.data, control.systemId());
+    }
+
+    /// Returns the number of files that wait.
+    public int size() throws IOException {
+        return queue.waiting().size();
+    }
+
+    public static Path root(DataDirectory data) {
+        return data.root().resolveSibling(data.root().getFileName() + ".unarchived");
+    }
+
+    /// Copies files durably. They may take half of the free space.
+    public void add(List<Path> files) throws IOException {
+        DurableFiles.createDirectories(queue.statuses());
+        if (files.stream().mapToLong(file -> file.toFile().length()).sum()
+                > root.toFile().getUsableSpace() / 2) {
+            throw new IOException("not enough free space in " + root);
+        }
+
+        for (Path file : files) {
+            String name = String.valueOf(file.getFileName());
+            Path copy =
+                    Files.copy(file, queue.file("incomplete"), StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.sync(copy);
+            DurableFiles.move(copy, queue.file(name));
+            DurableFiles.write(queue.ready(name), "", DurableFiles.OWNER_ONLY);
+        }
+    }
+
+    public void remove(String name) throws IOException {
+        Files.deleteIfExists(queue.file(name));
+        Files.deleteIfExists(queue.ready(name));
+        DurableFiles.sync(queue.directory());
+    }
+}
