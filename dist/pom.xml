@@ -168,6 +168,15 @@
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- All that lib/ may hold: some of its jars have the scope `test` or `provided` here. -->
+          <execution>
+            <id>class-path</id>
+            <configuration>
+              <includeScope>test</includeScope>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>

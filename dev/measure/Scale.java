@@ -31,8 +31,8 @@ final class Scale {
             List.of("/patroni", "/cluster", "/verdict", "/history", "/metrics", "/live", "/trend", "/config", "/config-history", "/upgrade", "/openapi.json", "/journal?limit=1000", "/journal?limit=1000&observations=true");
 
     /// Creates the files, and the timelines without running that many promotions.
-    private static final String BOOTSTRAP =
-            """
+    private String bootstrap(Size size) {
+        return """
             #!/bin/sh -e
             data=${2#--datadir=}
             '%1$s/initdb' --no-sync --data-checksums --username=postgres --encoding=UTF8 --locale=C "$data"
@@ -41,7 +41,8 @@ final class Scale {
             awk 'BEGIN { for (t = 2; t <= %3$d; t++) { text = text sprintf("%%d\\t0/%%X\\tno recovery target specified\\n", t - 1, 33554432 + t * 8); file = sprintf("%%08X.history", t); printf "%%s", text > file; close(file) } }'
             cd ../base/5
             seq 10000001 $((10000000 + %2$d)) | xargs --no-run-if-empty touch
-            """;
+            """.formatted(programs, size.files(), size.timelines());
+    }
 
     private record Size(String title, int members, int files, int databases, int slots, int timelines) {}
 
@@ -84,7 +85,7 @@ final class Scale {
     }
 
     private void measure(Size size, Path folder) throws Exception {
-        Path script = Files.writeString(folder.resolve("bootstrap"), BOOTSTRAP.formatted(programs, size.files(), size.timelines()));
+        Path script = Files.writeString(folder.resolve("bootstrap"), bootstrap(size));
         output("chmod", "+x", script.toString());
         try (Cluster cluster =
                 new ClusterBuilder(folder, software, programs)

@@ -123,7 +123,6 @@ public interface KeyValueStore extends AutoCloseable {
     /// A key as read from the DCS.
     ///
     /// @param revision one that the key has never had before, not even before it was deleted
-
     /// @param session the owning session; null for none
     record Entry(String key, String value, Revision revision, @Nullable String session) {}
 

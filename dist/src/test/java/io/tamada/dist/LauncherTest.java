@@ -245,4 +245,27 @@ class LauncherTest {
                 .contains("-XX:AOTCache=" + own)
                 .doesNotContain("for-raft.jar");
     }
+
+    /// With the lists and the jars that the build has made.
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "etcd", "consul", "zookeeper", "kubernetes"})
+    void theDistributionHasAClassPathFor(String backend) throws Exception {
+        try (BadInputProgram program = new BadInputProgram(folder)) {
+            End end =
+                    program.run(
+                            "env",
+                            "JAVA_HOME=" + folder.resolve("runtime"),
+                            "PATRONI_CONFIGURATION=" + backend + ": {}",
+                            "TAMADA_JAVA_OPTS=-XX:AOTMode=off",
+                            Programs.agent().toString());
+            assertThat(end.said()).contains("tamada-dcs-" + backend).doesNotContain("*");
+            String classPath =
+                    end.said()
+                            .lines()
+                            .filter(line -> line.contains(".jar:"))
+                            .findFirst()
+                            .orElseThrow();
+            assertThat(Stream.of(classPath.split(":", -1)).map(Path::of)).allMatch(Files::exists);
+        }
+    }
 }

@@ -105,7 +105,7 @@ class HttpConnectionTest {
     @Test
     void theConfigurationCannotGrowWithoutLimit() throws IOException {
         for (String value :
-                List.of("\"" + ",".repeat(200_000) + "\"", "[" + "0,".repeat(6_000) + "0]")) {
+                List.of("\"" + ",".repeat(300_000) + "\"", "[" + "0,".repeat(6_000) + "0]")) {
             assertThat(
                             RawHttp.send(
                                             server.address(),

@@ -82,9 +82,8 @@ public final class TerminalConsole implements Console {
                             .redirectError(ProcessBuilder.Redirect.DISCARD)
                             .start();
             try (BufferedReader size = stty.inputReader()) {
-                if (stty.waitFor(Duration.ofSeconds(2))
-                        && size.readLine() instanceof String line
-                        && line.matches("\\d+ [1-9]\\d{1,3}")) {
+                String line = stty.waitFor(Duration.ofSeconds(2)) ? size.readLine() : null;
+                if (line != null && line.matches("\\d+ [1-9]\\d{1,3}")) {
                     return Integer.parseInt(line.substring(line.indexOf(' ') + 1));
                 }
             } finally {

@@ -322,7 +322,7 @@ rules:
             String said =
                     server().kubectl(all, "apply", "--dry-run=server", "-n", "strict", "-f", "-");
             assertThat(said.lines())
-                    .hasSize(10)
+                    .hasSize(9)
                     .allMatch(l -> l.endsWith("created (server dry run)"));
         }
     }

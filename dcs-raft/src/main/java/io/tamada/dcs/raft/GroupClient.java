@@ -10,7 +10,7 @@ import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -45,7 +45,9 @@ final class GroupClient implements RaftRequestSender {
     private final Reachability links;
 
     /// The repeatable requests that await a response, with their targets.
-    private final Map<CompletableFuture<Attempt>, Address> repeatable = new ConcurrentHashMap<>();
+    private final Set<Pending> repeatable = ConcurrentHashMap.newKeySet();
+
+    private record Pending(CompletableFuture<Attempt> done, Address to) {}
 
     private volatile @Nullable Route hint;
     private final AtomicInteger turn = new AtomicInteger();
@@ -240,18 +242,18 @@ final class GroupClient implements RaftRequestSender {
         }
         links.record(before, false);
         forget(before);
-        repeatable.forEach((waiting, to) -> {
-            if (to.equals(before)) {
-                waiting.complete(new Attempt(null, true, "no heartbeat from " + to));
+        for (Pending waiting : repeatable) {
+            if (waiting.to().equals(before)) {
+                waiting.done().complete(new Attempt(null, true, "no heartbeat from " + before));
             }
-        });
+        }
     }
 
     private Attempt remote(Route route, RaftRequest ask, int millis) throws InterruptedException {
         Address to = route.to();
         CompletableFuture<Attempt> done = new CompletableFuture<>();
         if (ask.repeatable()) {
-            repeatable.put(done, to);
+            repeatable.add(new Pending(done, to));
         }
 
         caller.call(
@@ -290,7 +292,7 @@ final class GroupClient implements RaftRequestSender {
         } catch (ExecutionException | TimeoutException e) {
             return new Attempt(null, true, "no response from " + to);
         } finally {
-            repeatable.remove(done);
+            repeatable.remove(new Pending(done, to));
         }
     }
 }

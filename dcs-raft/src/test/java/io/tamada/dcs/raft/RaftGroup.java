@@ -62,6 +62,12 @@ final class RaftGroup implements AutoCloseable {
         return started(new RaftGroup(freeAddresses(size), folder, timing));
     }
 
+    /// Three nodes that keep their leader through a stall of this many seconds.
+    static RaftGroup withElectionTimeout(int seconds, Path folder) throws InterruptedException {
+        Map<String, Object> timing = Map.of("min_timeout", seconds, "max_timeout", seconds + 1);
+        return started(new RaftGroup(freeAddresses(3), folder, timing));
+    }
+
     /// One whose elections take little time.
     static RaftGroup quick(List<Address> addresses, Path folder) throws InterruptedException {
         return started(

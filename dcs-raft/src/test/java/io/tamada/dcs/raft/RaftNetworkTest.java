@@ -49,7 +49,7 @@ class RaftNetworkTest {
 
     @Test
     void aVoterThatHasLostTheLeadersHeartbeatsIsServedWithoutAnElection() throws Exception {
-        try (RaftGroup group = RaftGroup.patient(3, folder)) {
+        try (RaftGroup group = RaftGroup.withElectionTimeout(6, folder)) {
             int leader = group.leader();
             int far = (leader + 1) % 3;
             group.block(leader, far);

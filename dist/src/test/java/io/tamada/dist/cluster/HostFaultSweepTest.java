@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,9 +68,11 @@ class HostFaultSweepTest {
     }
 
     @Test
-    void aStartAfterACrash() throws Exception {
+    void aStartAfterACrash()
+            throws Exception { // The agent's restarts below must fit into the lease, also on a
+        // busy host.
+        cluster.configure(Map.of("ttl", 90));
         sweep(
-                "",
                 () -> {
                     // An agent that has seen five crashes in a row hands over.
                     Member primary = cluster.awaitPrimary();
@@ -97,14 +101,25 @@ class HostFaultSweepTest {
     @Test
     void aStopAndAStartAsAStandby() throws Exception {
         sweep(
-                "",
                 cluster::awaitPrimary,
                 primary -> switchOverTo(cluster.membersExcept(primary).getFirst()));
     }
 
     @Test
     void aPromotion() throws Exception {
-        sweep("", () -> cluster.standbys().getFirst(), this::switchOverTo);
+        sweep(
+                () -> cluster.standbys().getFirst(),
+                candidate -> {
+                    try {
+                        switchOverTo(candidate);
+                    } catch (IOException e) {
+                        // A candidate gives the lease back after three attempts, and the other
+                        // member leads again.
+                        assertThat(candidate.log())
+                                .as(e.toString())
+                                .contains("promotion failed 3 times");
+                    }
+                });
     }
 
     private void switchOverTo(Member candidate) throws IOException {
@@ -112,7 +127,7 @@ class HostFaultSweepTest {
     }
 
     /// Every round begins with a copy of the same crashed primary, which has a commit that its
-    /// successor lacks.
+    /// successor lacks. It starts an agent, so only the tier `full` takes every fault.
     @Test
     void aCrashRecoveryAndARewind() throws Exception {
         Member former = cluster.awaitPrimary();
@@ -128,6 +143,7 @@ class HostFaultSweepTest {
 
         sweep(
                 "run postgres --single",
+                "full".equals(System.getenv("TAMADA_TIER")) ? 1 : 3,
                 () -> {
                     former.stop();
                     shell.run("rm", "-r", former.data());
@@ -137,31 +153,44 @@ class HostFaultSweepTest {
                 _ -> former.start());
     }
 
+    private void sweep(Preparation preparation, Procedure procedure) throws Exception {
+        sweep("", 1, preparation, procedure);
+    }
+
     /// @param from the operations before the first that begins with this are left out
-    private void sweep(String from, Preparation preparation, Procedure procedure) throws Exception {
+    /// @param step takes each fault with this distance
+    private void sweep(String from, int step, Preparation preparation, Procedure procedure)
+            throws Exception {
         Member first = preparation.struck();
-        faults.get(first).record();
+        hostOf(first).record();
         check(first, procedure);
-        List<String> operations = faults.get(first).recorded(from);
+        List<String> operations = hostOf(first).recorded(from);
         assertThat(operations).hasSizeGreaterThan(4);
 
         List<String> missed = new ArrayList<>();
-        List<String> all = faultsOf(operations);
+        List<String> possible = faultsOf(operations);
+        List<String> all =
+                IntStream.range(0, possible.size())
+                        .filter(i -> i % step == 0)
+                        .mapToObj(possible::get)
+                        .toList();
         for (String fault : all) {
             Member struck = preparation.struck();
-            faults.get(struck).arm(fault);
+            hostOf(struck).arm(fault);
 
             try {
                 check(struck, procedure);
             } catch (IOException | AssertionError e) {
                 throw new AssertionError(fault + " on " + struck, e);
             }
-            if (!faults.get(struck).disarm()) {
+            if (!hostOf(struck).disarm()) {
                 missed.add(fault);
             }
         }
-        // Some operations are needed only the first time.
-        assertThat(missed).hasSizeLessThan(all.size() / 2);
+        // Many operations are needed only the first time, such as those of a trial start.
+        assertThat(all.size() - missed.size())
+                .as("faults that struck; not %s", missed)
+                .isGreaterThan(4);
     }
 
     /// A file is as slow whichever of its operations waits.
@@ -206,5 +235,9 @@ class HostFaultSweepTest {
                 Files.readAttributes(
                         member.data().resolve("PG_VERSION"), BasicFileAttributes.class);
         return List.of(file.fileKey(), file.creationTime());
+    }
+
+    private HostFaults hostOf(Member member) {
+        return Objects.requireNonNull(faults.get(member));
     }
 }

@@ -28,14 +28,9 @@ class StandaloneJarsTest {
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
-    @Test
-    void aClusterOnEtcdFailsOver() throws Exception {
-        aClusterFailsOver("etcd");
-    }
-
     @ParameterizedTest
     @Tag("full")
-    @ValueSource(strings = {"raft", "consul", "zookeeper", "kubernetes"})
+    @ValueSource(strings = {"raft", "etcd", "consul", "zookeeper", "kubernetes"})
     void aClusterFailsOver(String backend) throws Exception {
         copy("agent-cli", "ctl-cli", "dcs-" + backend);
         Path ctl = command("ctl", "java -jar tamada-ctl-cli-*-standalone.jar");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// The agent cannot read the control file or start the server, which says nothing about the data.
 class HostRulesTest {
     private static final Duration BRIEFLY = Duration.ofSeconds(2);
-    private static final Duration TOO_LONG = Duration.ofSeconds(300);
+    private static final Duration TOO_LONG = Duration.ofMinutes(5);
 
     private static Given unreadLeader() {
         return given().iLead().peer("b", standbyAt(1000)).down((ControlData) null);

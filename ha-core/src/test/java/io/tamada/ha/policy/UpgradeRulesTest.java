@@ -22,6 +22,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.upgrade.LocalState;
 import io.tamada.ha.upgrade.Stage;
 import io.tamada.ha.upgrade.UpgradeCodec;
+import io.tamada.ha.upgrade.UpgradeCommands;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.ha.upgrade.UpgradeRecord.Checkpoint;
 import io.tamada.ha.upgrade.UpgradeRecord.Phase;
@@ -383,6 +384,28 @@ class UpgradeRulesTest {
                                                         ConfigDocument.of(Map.of("phase", 1)),
                                                         Revision.of(2)))
                                         .build()))
+                .isNull();
+    }
+
+    @Test
+    void a_pause_is_refused_only_while_it_would_block_commits() {
+        ConfigDocument strict =
+                ConfigDocument.of(
+                        Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
+        ConfigDocument pause = ConfigDocument.of(Map.of("pause", true));
+        ClusterView converting = given().upgrade(begun(Role.LEADER).converting(SHUTDOWN)).view;
+
+        assertThat(UpgradeCommands.pauseObjection(converting, strict, strict.patched(pause)))
+                .contains("would block all commits");
+        assertThat(UpgradeCommands.pauseObjection(converting, strict.patched(pause), strict))
+                .isNull();
+        assertThat(UpgradeCommands.pauseObjection(converting, ConfigDocument.EMPTY, pause))
+                .isNull();
+        assertThat(
+                        UpgradeCommands.pauseObjection(
+                                given().upgrade(upgraded(Role.LEADER)).view,
+                                strict,
+                                strict.patched(pause)))
                 .isNull();
     }
 }

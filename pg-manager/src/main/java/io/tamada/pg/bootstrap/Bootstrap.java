@@ -37,8 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// Bootstraps a new cluster: runs `initdb` or a custom method, then creates roles and runs scripts.
 public final class Bootstrap {
 
-    private static final System.Logger LOG = System.getLogger(Bootstrap.class.getName());
-
     private final ServerRuntimeState memory;
     private final ServerStart start;
     private final ServerStop stop;

@@ -64,7 +64,7 @@ class DescriptionTest {
             |---|---|
             | Request line and headers | 16 kB, 100 headers, 100 parameters |
             | Request body | 1 MB, 10,000 JSON values |
-            | Dynamic configuration | 256 kB, 10,000 JSON values. A larger one can be changed but cannot grow |
+            | Dynamic configuration | 500 kB, 10,000 JSON values, also for `edit-config` and `bootstrap.dcs`. A larger one can be changed but cannot grow. A pause is always accepted. Kubernetes stores only 256 kB |
             | Time to send a request or read a response | 10 s |
             | Idle connection timeout | 30 s |
             | Connections | 2048, or fewer if the open file limit is low. At the limit, a new connection replaces the one idle for longest |

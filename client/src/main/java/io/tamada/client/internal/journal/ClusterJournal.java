@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param members the members that were queried
 /// @param records oldest first
-
 /// @param complete whether every member returned its journal
 public record ClusterJournal(
         GroupView view, List<MemberStatus> members, List<JournalRecord> records, boolean complete) {
