@@ -115,6 +115,10 @@ public final class PostgresInstance {
     /// Returns why a server that is stopped now could not be started again; null if programs can be
     /// started.
     public @Nullable String unstartable() throws InterruptedException {
+        String missing = binaries.missing("postgres");
+        if (missing != null) {
+            return missing;
+        }
         CommandResult result =
                 runner.run(Command.of(binaries.path("postgres"), "--version"), Binaries.QUICK);
         return result.isInconclusive() ? result.problem("postgres") : null;
