@@ -125,7 +125,7 @@ class ClusterCommandsTest {
                 """
                 {"id": "u", "phase": "upgraded", "old_version": 15, "old_bin_dir": "/15", "old_system_id": "7000000000000000001",
                  "new_version": 17, "new_bin_dir": "/17", "new_system_id": "7711428675501749787", "wal_retention": 500,
-                 "roles": {"pg0": "leader", "pg1": "hold"}, "progress": {}, "checkpoint": "1@0/900", "analyzed": true}
+                 "roles": {"pg0": "leader", "pg1": "hold"}, "progress": {"pg0": "linked"}, "checkpoint": "1@0/900", "analyzed": true}
                 """);
         bench.members.answer(
                 "GET /upgrade", 200, "{\"clone_bytes\": 2000000, \"free_bytes\": 1000000}");

@@ -64,7 +64,14 @@ final class RaftGroup implements AutoCloseable {
 
     /// Three nodes that keep their leader through a stall of this many seconds.
     static RaftGroup withElectionTimeout(int seconds, Path folder) throws InterruptedException {
-        Map<String, Object> timing = Map.of("min_timeout", seconds, "max_timeout", seconds + 1);
+        Map<String, Object> timing =
+                Map.of(
+                        "min_timeout",
+                        seconds,
+                        "max_timeout",
+                        seconds + 1,
+                        "connection_timeout",
+                        seconds + 1);
         return started(new RaftGroup(freeAddresses(3), folder, timing));
     }
 
