@@ -49,7 +49,7 @@ speak_utf8() {
 # One malloc arena instead of up to eight per CPU, and a heap that shrinks, save 9 of 106 MB in an agent on etcd. Free native
 # memory is returned once a minute (only with glibc; the warning for other C libraries is suppressed). The cache is mapped at its
 # original address, so that agents share it instead of each relocating 16 MB. A small young generation, and no method profiles in
-# the cache, save another 3 MB.
+# the cache, save another 3 MB. The initial heap must hold the objects of a cache, or the JVM does not start.
 launch() {
     main=$1 heap=$2
     shift 2
@@ -67,7 +67,7 @@ launch() {
         -XX:AsyncDeflationInterval=10000 -XX:ServiceThreadCleanupInterval=10000"
     # shellcheck disable=SC2086 # TAMADA_JAVA_OPTS and `diagnostic` are lists
     become "$java_home/bin/java" \
-        -XX:+UseSerialGC "-Xmx$heap" -Xms4m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25 -XX:TieredStopAtLevel=1 \
+        -XX:+UseSerialGC "-Xmx$heap" -Xms8m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25 -XX:TieredStopAtLevel=1 \
         -Xss256k -XX:ReservedCodeCacheSize=24m -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError \
         -XX:TrimNativeHeapInterval=60000 -XX:NewRatio=5 $diagnostic \
         -Djdk.virtualThreadScheduler.parallelism=8 \

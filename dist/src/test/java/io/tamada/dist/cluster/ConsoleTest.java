@@ -90,7 +90,7 @@ class ConsoleTest {
         signIn("not-it");
         Eventually.await(
                 "the password is called wrong",
-                () -> text("dialog [role=alert]").contains("password is wrong"));
+                () -> text("dialog p.bad[role=alert]").contains("password is wrong"));
         signIn(Account.OPERATOR.password());
         awaitMessage("Successfully switched over to \"" + host.name() + "\"");
 

@@ -129,9 +129,10 @@ class UpgradeTest {
                     .contains(
                             "pg2: keeps its table files",
                             "pg3: stops and keeps the old version",
-                            "Upgraded to version " + version,
-                            "ALTER EXTENSION amcheck UPDATE")
+                            "Upgraded to version " + version)
                     .doesNotContain("did not load");
+            // The extension is the same in 18 and 19.
+            assertThat(output.contains("ALTER EXTENSION amcheck UPDATE")).isEqualTo(version < 19);
             writes.awaitMore(10);
             assertThat(fixture.leader.query("SELECT count(*) FROM scratch")).isEqualTo("100");
             fixture.leader.query("UPDATE kept SET tags = tags || 'new=>1' WHERE id % 7 = 0");
