@@ -97,6 +97,12 @@ class UpgradeTest {
                         UpgradeFixture.Layout.PLAIN);
         Cluster cluster = fixture.cluster;
         upgradeAndFinish(fixture, 19);
+        for (Member member : cluster.members()) {
+            if (member.agent().isEmpty()) {
+                member.start();
+            }
+        }
+
         cluster.awaitHealthy();
         Member former = cluster.awaitPrimary();
         assertThat(former.query("SHOW max_locks_per_transaction")).isEqualTo("200");
