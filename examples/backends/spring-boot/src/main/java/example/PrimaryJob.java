@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.tamada.node.TamadaNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
@@ -22,7 +23,10 @@ class PrimaryJob {
     private final HealthIndicator memberHealth;
     private final MeterRegistry registry;
 
-    PrimaryJob(TamadaNode node, HealthIndicator memberHealth, MeterRegistry registry) {
+    PrimaryJob(
+            TamadaNode node,
+            @Qualifier("memberHealth") HealthIndicator memberHealth,
+            MeterRegistry registry) {
         this.node = node;
         this.memberHealth = memberHealth;
         this.registry = registry;
