@@ -59,7 +59,7 @@ launch() {
     fi
     speak_utf8
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}"
-        case ${TAMADA_JAVA_OPTS:-} in *AOT*) cache= ;; esac
+    case ${TAMADA_JAVA_OPTS:-} in *AOT*) cache= ;; esac
     [ -z "$tamada_cache_output" ] && fits "$cache" || cache=
     # Diagnostic options, which later JVMs may not know. The intervals keep two idle JVM threads from waking several times a second.
     diagnostic=
