@@ -28,23 +28,38 @@ import org.jspecify.annotations.NullMarked;
 final class Scale {
     private static final Duration PATIENCE = Duration.ofMinutes(30);
     private static final List<String> PATHS =
-            List.of("/patroni", "/cluster", "/verdict", "/history", "/metrics", "/live", "/trend", "/config", "/config-history", "/upgrade", "/openapi.json", "/journal?limit=1000", "/journal?limit=1000&observations=true");
+            List.of(
+                    "/patroni",
+                    "/cluster",
+                    "/verdict",
+                    "/history",
+                    "/metrics",
+                    "/live",
+                    "/trend",
+                    "/config",
+                    "/config-history",
+                    "/upgrade",
+                    "/openapi.json",
+                    "/journal?limit=1000",
+                    "/journal?limit=1000&observations=true");
 
     /// Creates the files, and the timelines without running that many promotions.
     private String bootstrap(Size size) {
         return """
-            #!/bin/sh -e
-            data=${2#--datadir=}
-            '%1$s/initdb' --no-sync --data-checksums --username=postgres --encoding=UTF8 --locale=C "$data"
-            '%1$s/pg_resetwal' --next-wal-file=$(printf %%08X0000000000000020 %3$d) "$data"
-            cd "$data/pg_wal"
-            awk 'BEGIN { for (t = 2; t <= %3$d; t++) { text = text sprintf("%%d\\t0/%%X\\tno recovery target specified\\n", t - 1, 33554432 + t * 8); file = sprintf("%%08X.history", t); printf "%%s", text > file; close(file) } }'
-            cd ../base/5
-            seq 10000001 $((10000000 + %2$d)) | xargs --no-run-if-empty touch
-            """.formatted(programs, size.files(), size.timelines());
+        #!/bin/sh -e
+        data=${2#--datadir=}
+        '%1$s/initdb' --no-sync --data-checksums --username=postgres --encoding=UTF8 --locale=C "$data"
+        '%1$s/pg_resetwal' --next-wal-file=$(printf %%08X0000000000000020 %3$d) "$data"
+        cd "$data/pg_wal"
+        awk 'BEGIN { for (t = 2; t <= %3$d; t++) { text = text sprintf("%%d\\t0/%%X\\tno recovery target specified\\n", t - 1, 33554432 + t * 8); file = sprintf("%%08X.history", t); printf "%%s", text > file; close(file) } }'
+        cd ../base/5
+        seq 10000001 $((10000000 + %2$d)) | xargs --no-run-if-empty touch
+        """
+                .formatted(programs, size.files(), size.timelines());
     }
 
-    private record Size(String title, int members, int files, int databases, int slots, int timelines) {}
+    private record Size(
+            String title, int members, int files, int databases, int slots, int timelines) {}
 
     private static final List<Size> SIZES =
             List.of(
@@ -71,16 +86,26 @@ final class Scale {
     /// @param arguments working directory, distribution, PostgreSQL's programs and those of a newer
     ///   version
     public static void main(String[] arguments) throws Exception {
-        Scale scale = new Scale(Software.tamada(Path.of(arguments[1])), Path.of(arguments[2]), Path.of(arguments[3]));
+        Scale scale =
+                new Scale(
+                        Software.tamada(Path.of(arguments[1])),
+                        Path.of(arguments[2]),
+                        Path.of(arguments[3]));
         for (Size size : SIZES) {
-            Path folder = Files.createDirectory(Path.of(arguments[0], "scale-" + SIZES.indexOf(size)));
+            Path folder =
+                    Files.createDirectory(Path.of(arguments[0], "scale-" + SIZES.indexOf(size)));
             scale.measure(size, folder);
             output("rm", "-rf", folder.toString());
         }
 
-        System.out.println("\n| |" + SIZES.stream().map(size -> " " + size.title() + " |").collect(Collectors.joining()));
+        System.out.println(
+                "\n| |"
+                        + SIZES.stream()
+                                .map(size -> " " + size.title() + " |")
+                                .collect(Collectors.joining()));
         System.out.println("|---".repeat(SIZES.size() + 1) + "|");
-        scale.rows.forEach((name, cells) -> System.out.println("| " + name + " | " + String.join(" | ", cells) + " |"));
+        scale.rows.forEach((name, cells) ->
+                System.out.println("| " + name + " | " + String.join(" | ", cells) + " |"));
         System.exit(0);
     }
 
@@ -92,8 +117,13 @@ final class Scale {
                         .members(size.members())
                         .observers(size.members() - 3)
                         .timings(Timings.DEFAULT)
-                        .settings("bootstrap: {method: prepared, prepared: {command: '%s'}}".formatted(script))
-                        .parameters("wal_level: logical", "max_wal_senders: 20", "max_replication_slots: " + (size.slots() + 20))
+                        .settings(
+                                "bootstrap: {method: prepared, prepared: {command: '%s'}}"
+                                        .formatted(script))
+                        .parameters(
+                                "wal_level: logical",
+                                "max_wal_senders: 20",
+                                "max_replication_slots: " + (size.slots() + 20))
                         .build()) {
             for (Member member : cluster.members()) {
                 member.start();
@@ -109,11 +139,22 @@ final class Scale {
         for (int i = 0; i < size.databases(); i++) {
             primary.query("CREATE DATABASE db" + i);
         }
-        Map<String, String> slot = Map.of("type", "logical", "database", "postgres", "plugin", "pgoutput");
-        cluster.configure(Map.of("slots", IntStream.range(0, size.slots()).boxed().collect(Collectors.toMap(i -> "s" + i, _ -> slot))));
+        Map<String, String> slot =
+                Map.of("type", "logical", "database", "postgres", "plugin", "pgoutput");
+        cluster.configure(
+                Map.of(
+                        "slots",
+                        IntStream.range(0, size.slots())
+                                .boxed()
+                                .collect(Collectors.toMap(i -> "s" + i, _ -> slot))));
         for (Member member : cluster.members()) {
-            Eventually.await(member + " has the slots", PATIENCE, () ->
-                    member.query("SELECT count(*) FROM pg_replication_slots WHERE slot_type = 'logical'").equals(Integer.toString(size.slots())));
+            Eventually.await(
+                    member + " has the slots",
+                    PATIENCE,
+                    () ->
+                            member.query(
+                                            "SELECT count(*) FROM pg_replication_slots WHERE slot_type = 'logical'")
+                                    .equals(Integer.toString(size.slots())));
         }
         awaitHealthy(cluster);
     }
@@ -125,26 +166,44 @@ final class Scale {
             Member second = cluster.standbys().getFirst();
             gap("Write gap of a switchover", writer, () -> cluster.switchOver(first, second));
             awaitHealthy(cluster);
-            gap("Write gap of a failover", writer, () -> { second.killHost(); cluster.awaitPrimaryAmong(cluster.membersExcept(second)); });
-            timed("Rejoin of the former primary", () -> { second.start(); awaitHealthy(cluster); });
+            gap(
+                    "Write gap of a failover",
+                    writer,
+                    () -> {
+                        second.killHost();
+                        cluster.awaitPrimaryAmong(cluster.membersExcept(second));
+                    });
+            timed(
+                    "Rejoin of the former primary",
+                    () -> {
+                        second.start();
+                        awaitHealthy(cluster);
+                    });
         }
 
         Member standby = cluster.standbys().getFirst();
         String before = standby.startTime();
-        timed("`reinit`", () -> {
-            standby.rest().post("/reinitialize", Map.of("force", true));
-            Eventually.await("it is rebuilt", PATIENCE, () -> !standby.startTime().equals(before));
-            awaitHealthy(cluster);
-        });
+        timed(
+                "`reinit`",
+                () -> {
+                    standby.rest().post("/reinitialize", Map.of("force", true));
+                    Eventually.await(
+                            "it is rebuilt", PATIENCE, () -> !standby.startTime().equals(before));
+                    awaitHealthy(cluster);
+                });
         timed("`tamadactl doctor`", () -> cluster.control("", "doctor"));
-        timed("`tamadactl upgrade --check`", () -> cluster.control("", "upgrade", "--check", "--bin-dir", newer.toString()));
-        timed("Every `GET`", () -> {
-            for (String path : PATHS) {
-                if (standby.rest().status(path) != 200) {
-                    throw new StepFailed("GET " + path + " failed");
-                }
-            }
-        });
+        timed(
+                "`tamadactl upgrade --check`",
+                () -> cluster.control("", "upgrade", "--check", "--bin-dir", newer.toString()));
+        timed(
+                "Every `GET`",
+                () -> {
+                    for (String path : PATHS) {
+                        if (standby.rest().status(path) != 200) {
+                            throw new StepFailed("GET " + path + " failed");
+                        }
+                    }
+                });
         long heap = 0;
         for (Member member : cluster.members()) {
             heap = Math.max(heap, liveHeap(member));
@@ -176,7 +235,12 @@ final class Scale {
 
     /// The histogram follows a full collection, and its last word is the sum of all bytes.
     private static long liveHeap(Member member) throws IOException, InterruptedException {
-        String histogram = output(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(member.agent().orElseThrow().pid()), "GC.class_histogram").strip();
+        String histogram =
+                output(
+                                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                                Long.toString(member.agent().orElseThrow().pid()),
+                                "GC.class_histogram")
+                        .strip();
         return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
 

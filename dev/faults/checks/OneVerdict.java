@@ -1,6 +1,6 @@
 package demo;
-import io.tamada.harness.RestApi;
 
+import io.tamada.harness.RestApi;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -19,16 +19,20 @@ final class OneVerdict implements Check {
     private static final Duration AGREED = Duration.ofSeconds(30);
 
     private static final List<String> STATES = List.of("healthy", "degraded", "unavailable");
-    private static final Pattern LINE = Pattern.compile("[Hh]ealth:? +(healthy|degraded|unavailable),");
+    private static final Pattern LINE =
+            Pattern.compile("[Hh]ealth:? +(healthy|degraded|unavailable),");
     private static final Pattern METRIC = Pattern.compile("(?m)^tamada_cluster_health\\S* (\\d)");
 
     @Override
     public void after(Round round) {
         Map<String, String> states = new TreeMap<>();
-        boolean agreed = Wait.until(AGREED, () -> {
-            ask(round.arena(), states);
-            return new HashSet<>(states.values()).size() == 1;
-        });
+        boolean agreed =
+                Wait.until(
+                        AGREED,
+                        () -> {
+                            ask(round.arena(), states);
+                            return new HashSet<>(states.values()).size() == 1;
+                        });
         if (!agreed) {
             round.violated("the verdicts differ: " + states);
         }
@@ -43,7 +47,9 @@ final class OneVerdict implements Check {
             RestApi rest = machine.member().rest();
             states.put("/verdict of " + machine, rest.json("/verdict").at("state").text());
             Matcher metric = METRIC.matcher(rest.get("/metrics").body());
-            states.put("/metrics of " + machine, metric.find() ? STATES.get(Integer.parseInt(metric.group(1))) : "none");
+            states.put(
+                    "/metrics of " + machine,
+                    metric.find() ? STATES.get(Integer.parseInt(metric.group(1))) : "none");
         }
     }
 }
