@@ -48,6 +48,14 @@ module io.tamada.ha {
             io.tamada.node,
             io.tamada.pg,
             io.tamada.rest;
+    exports io.tamada.ha.settings to
+            io.tamada.agent,
+            io.tamada.citus,
+            io.tamada.client,
+            io.tamada.configuration,
+            io.tamada.node,
+            io.tamada.pg,
+            io.tamada.rest;
 
     uses io.tamada.ha.dcs.DcsProvider;
 }

@@ -5,6 +5,8 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.DynamicKeys;
+import io.tamada.ha.settings.Key;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,7 @@ record Group(
     static final int COORDINATOR = 0;
 
     /// The key in a worker group's dynamic configuration.
-    private static final String RETIRED = "citus_retired";
+    private static final Key.Flag RETIRED = DynamicKeys.CITUS_RETIRED;
 
     Group {
         standbys = Set.copyOf(standbys);
@@ -34,7 +36,8 @@ record Group(
     static Group of(int number, ClusterView view, @Nullable MemberName promoted) {
         boolean retired =
                 view.config() != null
-                        && Values.bool(view.config().value().at(RETIRED)).orElse(false);
+                        && Values.bool(view.config().value().at(RETIRED.path()))
+                                .orElse(RETIRED.defaultValue());
         MemberStatus leader = view.leaderMember();
         if (leader == null
                 || !(leader.name().equals(promoted)

@@ -5,6 +5,7 @@ import static io.tamada.configuration.Setting.local;
 import io.tamada.configuration.Setting.Effect;
 import io.tamada.configuration.Setting.Need;
 import io.tamada.configuration.ValueType.Amount.Unit;
+import io.tamada.ha.settings.AgentKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,8 +22,6 @@ final class AgentSettings {
     static final ValueType LISTING = new ValueType.Listing();
     static final ValueType MAPPING = new ValueType.Mapping();
     static final ValueType ANYTHING = new ValueType.Anything();
-    static final ValueType LEVEL =
-            choice("notset", "debug", "info", "warn", "warning", "error", "fatal", "critical");
 
     private static final ValueType INITDB_OPTIONS =
             new ValueType.Options(
@@ -74,13 +73,7 @@ final class AgentSettings {
                         .with(Need.REQUIRED)
                         .with(Effect.RESTART)
                         .env("NAME"),
-                local(
-                                "namespace",
-                                OPTIONAL_TEXT,
-                                "Prefix of all DCS keys. On Kubernetes, the Kubernetes namespace, if set here.")
-                        .or("/service")
-                        .with(Effect.RESTART)
-                        .env("NAMESPACE"),
+                local(AgentKeys.NAMESPACE, OPTIONAL_TEXT).with(Effect.RESTART).env("NAMESPACE"),
                 local(
                                 "site",
                                 TEXT,
@@ -104,40 +97,15 @@ final class AgentSettings {
 
     private static List<Setting> log() {
         return List.of(
-                local(
-                                "log.type",
-                                choice("plain", "json"),
-                                "Log format: plain text, or one JSON object per line.")
-                        .or("plain")
-                        .env("LOG_TYPE"),
-                local(
-                                "log.level",
-                                LEVEL,
-                                "Minimum level of logged messages. Python's numeric levels are also accepted.")
-                        .or("INFO")
-                        .env("LOG_LEVEL"),
-                local(
-                                "log.traceback_level",
-                                LEVEL,
-                                "With `DEBUG`, stack traces are logged only if `log.level` is also `DEBUG`. With any other level, they are always logged.")
-                        .or("ERROR")
-                        .env("LOG_TRACEBACK_LEVEL"),
-                local(
-                                "log.format",
-                                ANYTHING,
-                                "Format of a log line, with fields written as %(name)s. A list of fields for `type: json`.")
-                        .or("%(asctime)s %(levelname)s: %(message)s")
-                        .env("LOG_FORMAT"),
+                local(AgentKeys.LOG_TYPE).env("LOG_TYPE"),
+                local(AgentKeys.LOG_LEVEL).env("LOG_LEVEL"),
+                local(AgentKeys.LOG_TRACEBACK_LEVEL).env("LOG_TRACEBACK_LEVEL"),
+                local(AgentKeys.LOG_FORMAT, ANYTHING).env("LOG_FORMAT"),
                 local("log.dateformat", OPTIONAL_TEXT, "Timestamp format, in strftime syntax.")
                         .env("LOG_DATEFORMAT"),
                 local("log.static_fields", MAPPING, "Fields added to every JSON line.")
                         .env("LOG_STATIC_FIELDS"),
-                local(
-                                "log.max_queue_size",
-                                number(0, Integer.MAX_VALUE),
-                                "Maximum number of queued log records. Further records are dropped and counted. The upper limit is 1000000; 0 selects that limit.")
-                        .or("1000")
-                        .env("LOG_MAX_QUEUE_SIZE"),
+                local(AgentKeys.LOG_MAX_QUEUE_SIZE).env("LOG_MAX_QUEUE_SIZE"),
                 local(
                                 "log.dir",
                                 OPTIONAL_FILE,
@@ -146,25 +114,14 @@ final class AgentSettings {
                         .env("LOG_DIR"),
                 local("log.mode", number(0, 511), "Permissions of log files, in octal.")
                         .env("LOG_MODE"),
-                local(
-                                "log.file_num",
-                                number(0, Integer.MAX_VALUE),
-                                "Number of rotated log files to keep.")
-                        .or("4")
-                        .env("LOG_FILE_NUM"),
-                local("log.file_size", bytes(0), "Size at which the log file is rotated.")
-                        .or("25000000")
-                        .env("LOG_FILE_SIZE"),
+                local(AgentKeys.LOG_FILE_NUM).env("LOG_FILE_NUM"),
+                local(AgentKeys.LOG_FILE_SIZE).env("LOG_FILE_SIZE"),
                 local(
                                 "log.loggers",
                                 MAPPING,
                                 "Log levels of individual loggers, by Java package or Patroni module name, such as `patroni.postgresql`.")
                         .env("LOG_LOGGERS"),
-                local(
-                                "log.deduplicate_heartbeat_logs",
-                                FLAG,
-                                "Omits a heartbeat log line that is identical to the previous one.")
-                        .or("false")
+                local(AgentKeys.LOG_DEDUPLICATE_HEARTBEAT_LOGS)
                         .env("LOG_DEDUPLICATE_HEARTBEAT_LOGS"));
     }
 
@@ -179,25 +136,9 @@ final class AgentSettings {
                 local("journal.mode", number(0, 511), "Permissions of journal files, in octal.")
                         .with(Effect.RESTART)
                         .env("JOURNAL_MODE"),
-                local(
-                                "journal.file_num",
-                                number(1, 10_000),
-                                "Number of rotated journal files to keep.")
-                        .or("4")
-                        .with(Effect.RESTART)
-                        .env("JOURNAL_FILE_NUM"),
-                local(
-                                "journal.file_size",
-                                bytes(10_000),
-                                "Size at which the journal file is rotated.")
-                        .or("25000000")
-                        .with(Effect.RESTART)
-                        .env("JOURNAL_FILE_SIZE"),
-                local(
-                                "journal.observations",
-                                FLAG,
-                                "Also records the input of each decision, for use with dev/replay.")
-                        .or("false")
+                local(AgentKeys.JOURNAL_FILE_NUM).with(Effect.RESTART).env("JOURNAL_FILE_NUM"),
+                local(AgentKeys.JOURNAL_FILE_SIZE).with(Effect.RESTART).env("JOURNAL_FILE_SIZE"),
+                local(AgentKeys.JOURNAL_OBSERVATIONS)
                         .with(Effect.RESTART)
                         .env("JOURNAL_OBSERVATIONS"));
     }
@@ -209,12 +150,7 @@ final class AgentSettings {
                                 LISTING,
                                 "PgBouncer instances that this member pauses and redirects to the primary: `host:port`, or a socket directory and port.")
                         .with(Effect.RESTART),
-                local(
-                                "pgbouncer.authentication.username",
-                                TEXT,
-                                "A user listed in PgBouncer's `admin_users`.")
-                        .or("pgbouncer")
-                        .with(Effect.RESTART),
+                local(AgentKeys.PGBOUNCER_AUTHENTICATION_USERNAME).with(Effect.RESTART),
                 local(
                                 "pgbouncer.authentication.password",
                                 OPTIONAL_TEXT,
@@ -231,24 +167,9 @@ final class AgentSettings {
                                 MAPPING,
                                 "Database names, each with additional options such as `dbname=app pool_size=10`. Default: `*` without options.")
                         .with(Effect.RESTART),
-                local(
-                                "pgbouncer.pause_timeout",
-                                seconds(1),
-                                "Maximum time that a switchover or restart waits for running transactions.")
-                        .or("10")
-                        .with(Effect.RESTART),
-                local(
-                                "pgbouncer.on_pause_timeout",
-                                choice("abandon", "force"),
-                                "Action when `pause_timeout` expires: `abandon` cancels the switchover or restart; `force` aborts the transactions.")
-                        .or("abandon")
-                        .with(Effect.RESTART),
-                local(
-                                "pgbouncer.resume_timeout",
-                                seconds(1),
-                                "Maximum time that an instance stays paused after `pause_timeout`.")
-                        .or("60")
-                        .with(Effect.RESTART));
+                local(AgentKeys.PGBOUNCER_PAUSE_TIMEOUT).with(Effect.RESTART),
+                local(AgentKeys.PGBOUNCER_ON_PAUSE_TIMEOUT).with(Effect.RESTART),
+                local(AgentKeys.PGBOUNCER_RESUME_TIMEOUT).with(Effect.RESTART));
     }
 
     private static List<Setting> restApi() {
@@ -301,29 +222,15 @@ final class AgentSettings {
                                 TEXT,
                                 "Allowed cipher suites as an OpenSSL cipher list, for example `HIGH:!aNULL`. Java suite names are also accepted.")
                         .env("RESTAPI_CIPHERS"),
-                local(
-                                "restapi.verify_client",
-                                choice("none", "optional", "required"),
-                                "Client certificate check: `optional` requires a certificate for requests that change state, `required` for all requests.")
-                        .or("none")
-                        .env("RESTAPI_VERIFY_CLIENT"),
+                local(AgentKeys.RESTAPI_VERIFY_CLIENT).env("RESTAPI_VERIFY_CLIENT"),
                 local(
                                 "restapi.allowlist",
                                 LISTING,
                                 "Hosts, addresses and networks allowed to send requests that change state.")
                         .env("RESTAPI_ALLOWLIST"),
-                local(
-                                "restapi.allowlist_include_members",
-                                FLAG,
-                                "Adds the addresses of the cluster members to the allowlist.")
-                        .or("false")
+                local(AgentKeys.RESTAPI_ALLOWLIST_INCLUDE_MEMBERS)
                         .env("RESTAPI_ALLOWLIST_INCLUDE_MEMBERS"),
-                local(
-                                "restapi.authenticate_reads",
-                                FLAG,
-                                "Also requires authentication for reads. Unauthenticated health checks get the status code without a body.")
-                        .or("false")
-                        .env("RESTAPI_AUTHENTICATE_READS"),
+                local(AgentKeys.RESTAPI_AUTHENTICATE_READS).env("RESTAPI_AUTHENTICATE_READS"),
                 local(
                                 "restapi.trusted_origins",
                                 LISTING,
@@ -336,19 +243,10 @@ final class AgentSettings {
                                 MAPPING,
                                 "Headers added to every HTTPS response.")
                         .env("RESTAPI_HTTPS_EXTRA_HEADERS"),
-                local(
-                                "restapi.request_queue_size",
-                                number(0, 4096),
-                                "Maximum number of connections waiting to be accepted (listen backlog).")
-                        .or("1024")
+                local(AgentKeys.RESTAPI_REQUEST_QUEUE_SIZE)
                         .with(Effect.RESTART)
                         .env("RESTAPI_REQUEST_QUEUE_SIZE"),
-                local(
-                                "restapi.server_tokens",
-                                choice("minimal", "productonly", "original"),
-                                "Level of detail in the `Server` response header.")
-                        .or("original")
-                        .env("RESTAPI_SERVER_TOKENS"),
+                local(AgentKeys.RESTAPI_SERVER_TOKENS).env("RESTAPI_SERVER_TOKENS"),
                 local(
                                 "restapi.thread_pool_size",
                                 number(0, 100_000),
@@ -360,12 +258,7 @@ final class AgentSettings {
 
     private static List<Setting> peers() {
         return List.of(
-                local(
-                                "ctl.insecure",
-                                FLAG,
-                                "Disables verification of REST API server certificates.")
-                        .or("false")
-                        .env("CTL_INSECURE"),
+                local(AgentKeys.CTL_INSECURE).env("CTL_INSECURE"),
                 local(
                         "ctl.verify_peers",
                         choice("none", "chain", "full"),
@@ -406,86 +299,26 @@ final class AgentSettings {
                         "tags",
                         MAPPING,
                         "Tags that control the roles of this member. Custom tags are allowed."),
-                local("tags.nofailover", FLAG, "Prevents this member from becoming the leader.")
-                        .or("false"),
-                local(
-                                "tags.failover_priority",
-                                number(Integer.MIN_VALUE, Integer.MAX_VALUE),
-                                "Failover priority among candidates at the same WAL position. The highest value wins; 0 prevents the member from becoming the leader.")
-                        .or("1"),
-                local(
-                                "tags.nosync",
-                                FLAG,
-                                "Prevents this member from becoming a synchronous standby.")
-                        .or("false"),
-                local(
-                                "tags.sync_priority",
-                                number(Integer.MIN_VALUE, Integer.MAX_VALUE),
-                                "Priority for selection as a synchronous standby. Higher values are preferred; 0 excludes the member.")
-                        .or("1"),
-                local(
-                                "tags.noloadbalance",
-                                FLAG,
-                                "Excludes this member from read load balancing: `/replica` returns 503.")
-                        .or("false"),
-                local(
-                                "tags.clonefrom",
-                                FLAG,
-                                "Makes this member a preferred source of base backups.")
-                        .or("false"),
+                local(AgentKeys.TAGS_NOFAILOVER),
+                local(AgentKeys.TAGS_FAILOVER_PRIORITY),
+                local(AgentKeys.TAGS_NOSYNC),
+                local(AgentKeys.TAGS_SYNC_PRIORITY),
+                local(AgentKeys.TAGS_NOLOADBALANCE),
+                local(AgentKeys.TAGS_CLONEFROM),
                 local(
                         "tags.replicatefrom",
                         OPTIONAL_TEXT,
                         "Member to stream from instead of the leader (cascading replication)."),
-                local(
-                                "tags.nostream",
-                                FLAG,
-                                "Disables streaming replication: the member restores WAL from the archive only.")
-                        .or("false"));
+                local(AgentKeys.TAGS_NOSTREAM));
     }
 
     private static List<Setting> others() {
         return List.of(
-                local(
-                                "lease_guard",
-                                choice(
-                                        "off",
-                                        "false",
-                                        "disabled",
-                                        "on",
-                                        "true",
-                                        "required",
-                                        "require"),
-                                "Enables the lease guard, a separate process that stops PostgreSQL before the leader lease expires. With `required`, the member cannot become the leader without it.")
-                        .or("on")
-                        .with(Effect.RESTART)
-                        .env("LEASE_GUARD"),
-                local(
-                                "watchdog.mode",
-                                choice(
-                                        "off",
-                                        "false",
-                                        "disable",
-                                        "disabled",
-                                        "automatic",
-                                        "auto",
-                                        "required",
-                                        "require",
-                                        "on",
-                                        "true"),
-                                "Enables the watchdog. `automatic` uses it if available. With `required`, the member cannot become the leader without it.")
-                        .or("automatic"),
-                local("watchdog.device", FILE, "Path of the watchdog device.").or("/dev/watchdog"),
-                local(
-                                "watchdog.safety_margin",
-                                number(-1, Integer.MAX_VALUE),
-                                "Number of seconds before lease expiry at which the watchdog fires. -1 means half of `ttl`.")
-                        .or("5"),
-                local(
-                                "watchdog.driver",
-                                choice("default", "testing"),
-                                "`default` uses the kernel device. `testing` writes the watchdog commands as text to a file or pipe.")
-                        .or("default"),
+                local(AgentKeys.LEASE_GUARD).with(Effect.RESTART).env("LEASE_GUARD"),
+                local(AgentKeys.WATCHDOG_MODE),
+                local(AgentKeys.WATCHDOG_DEVICE, FILE),
+                local(AgentKeys.WATCHDOG_SAFETY_MARGIN),
+                local(AgentKeys.WATCHDOG_DRIVER),
                 local(
                                 "citus.group",
                                 number(0, Integer.MAX_VALUE),
@@ -495,12 +328,7 @@ final class AgentSettings {
                 local("citus.database", TEXT, "Database in which the Citus extension is installed.")
                         .with(Effect.RESTART)
                         .env("CITUS_DATABASE"),
-                local(
-                                "bootstrap.method",
-                                TEXT,
-                                "Method used to bootstrap a new cluster: `initdb`, or the name of a custom section under `bootstrap`.")
-                        .or("initdb")
-                        .with(Effect.ONCE),
+                local(AgentKeys.BOOTSTRAP_METHOD).with(Effect.ONCE),
                 local("bootstrap.initdb", INITDB_OPTIONS, "Options for initdb.").with(Effect.ONCE),
                 local("bootstrap.pg_hba", LISTING, "Lines added to the initial pg_hba.conf.")
                         .with(Effect.ONCE),

@@ -1,16 +1,14 @@
 package io.tamada.configuration;
 
-import static io.tamada.configuration.AgentSettings.FLAG;
 import static io.tamada.configuration.AgentSettings.LISTING;
 import static io.tamada.configuration.AgentSettings.MAPPING;
 import static io.tamada.configuration.AgentSettings.OPTIONAL_TEXT;
-import static io.tamada.configuration.AgentSettings.bytes;
 import static io.tamada.configuration.AgentSettings.choice;
 import static io.tamada.configuration.AgentSettings.number;
 import static io.tamada.configuration.AgentSettings.seconds;
 import static io.tamada.configuration.Setting.dynamic;
 
-import io.tamada.ha.model.HaTimings;
+import io.tamada.ha.settings.DynamicKeys;
 import java.util.List;
 
 /// The cluster-wide settings stored in the DCS, except those in the `postgresql` section.
@@ -18,114 +16,32 @@ final class DynamicSettings {
 
     static final List<Setting> ALL =
             List.of(
-                    dynamic(
-                                    "profile",
-                                    choice("default", "fast", "wan"),
-                                    "Selects the defaults of `ttl`, `loop_wait` and `retry_timeout`. `default`: 30, 10, 10; `fast`: 5, 1, 2; `wan`: 60, 10, 20.")
-                            .or("default"),
-                    dynamic(
-                                    "ttl",
-                                    number(HaTimings.TTL_MIN, Integer.MAX_VALUE),
-                                    "Duration of the leader lease, in seconds. The lease expires if it is not renewed within this time.")
-                            .or("30"),
-                    dynamic(
-                                    "loop_wait",
-                                    number(1, Integer.MAX_VALUE),
-                                    "Maximum time between two HA cycles, in seconds.")
-                            .or("10"),
-                    dynamic(
-                                    "retry_timeout",
-                                    number(1, Integer.MAX_VALUE),
-                                    "Timeout for DCS and PostgreSQL operations, in seconds.")
-                            .or("10"),
-                    dynamic(
-                                    "maximum_lag_on_failover",
-                                    bytes(0),
-                                    "Maximum lag of a failover candidate, measured from the leader's last published WAL position. WAL that synchronous standbys have not confirmed does not count. Data loss can exceed this value.")
-                            .or("1048576"),
-                    dynamic(
-                                    "maximum_lag_on_syncnode",
-                                    bytes(-1),
-                                    "Maximum lag of a synchronous standby before it is replaced. -1 means no limit.")
-                            .or("-1"),
-                    dynamic(
-                                    "max_timelines_history",
-                                    number(0, Integer.MAX_VALUE),
-                                    "Maximum number of timeline history entries kept in the DCS. 0 keeps all.")
-                            .or("0"),
-                    dynamic(
-                                    "primary_start_timeout",
-                                    seconds(0),
-                                    "Maximum time that a primary that is starting or not accepting connections can make no progress before a failover.")
-                            .or("300"),
+                    dynamic(DynamicKeys.PROFILE),
+                    dynamic(DynamicKeys.TTL),
+                    dynamic(DynamicKeys.LOOP_WAIT),
+                    dynamic(DynamicKeys.RETRY_TIMEOUT),
+                    dynamic(DynamicKeys.MAXIMUM_LAG_ON_FAILOVER),
+                    dynamic(DynamicKeys.MAXIMUM_LAG_ON_SYNCNODE),
+                    dynamic(DynamicKeys.MAX_TIMELINES_HISTORY),
+                    dynamic(DynamicKeys.PRIMARY_START_TIMEOUT),
                     dynamic(
                             "master_start_timeout",
                             seconds(0),
                             "Legacy name of `primary_start_timeout`."),
-                    dynamic(
-                                    "primary_stop_timeout",
-                                    seconds(0),
-                                    "Maximum time to wait for the primary to stop in synchronous mode. 0 disables the timeout.")
-                            .or("0"),
+                    dynamic(DynamicKeys.PRIMARY_STOP_TIMEOUT),
                     dynamic(
                             "master_stop_timeout",
                             seconds(0),
                             "Legacy name of `primary_stop_timeout`."),
-                    dynamic(
-                                    "primary_race_backoff",
-                                    seconds(0),
-                                    "Time for which a standby postpones the leader race while it is still receiving WAL.")
-                            .or("0"),
-                    dynamic(
-                                    "synchronous_mode",
-                                    choice(
-                                            "on", "true", "yes", "1", "off", "false", "no", "0",
-                                            "quorum"),
-                                    "Enables synchronous replication. `quorum` selects quorum commit.")
-                            .or("off"),
-                    dynamic(
-                                    "synchronous_mode_strict",
-                                    FLAG,
-                                    "Blocks commits while no synchronous standby is available.")
-                            .or("false"),
-                    dynamic(
-                                    "synchronous_node_count",
-                                    number(1, Integer.MAX_VALUE),
-                                    "Number of synchronous standbys.")
-                            .or("1"),
-                    dynamic(
-                                    "synchronous_standby_timeout",
-                                    number(0, Integer.MAX_VALUE),
-                                    "Seconds for which commits wait for a synchronous standby that acknowledges nothing, before a standby that has the WAL replaces it. 0 disables this.")
-                            .or("2"),
-                    dynamic(
-                                    "synchronous_cross_site",
-                                    choice(
-                                            "any",
-                                            "prefer_local",
-                                            "prefer_remote",
-                                            "local_only",
-                                            "remote_only",
-                                            "balanced"),
-                                    "The sites from which the primary takes its synchronous standbys.")
-                            .or("any"),
-                    dynamic(
-                                    "failsafe_mode",
-                                    choice(
-                                            "on", "true", "yes", "1", "off", "false", "no", "0",
-                                            "quorum"),
-                                    "Keeps the primary running while the DCS is unreachable, if all other members consent. With `quorum`, a majority is enough, and a failover also requires the votes of a majority.")
-                            .or("off"),
-                    dynamic(
-                                    "check_timeline",
-                                    FLAG,
-                                    "Excludes failover candidates that are not on the latest timeline. The cluster then has no leader if a new primary is lost before a standby has followed it.")
-                            .or("false"),
-                    dynamic(
-                                    "pause",
-                                    FLAG,
-                                    "Maintenance mode: disables automatic failover and other automatic actions.")
-                            .or("false"),
+                    dynamic(DynamicKeys.PRIMARY_RACE_BACKOFF),
+                    dynamic(DynamicKeys.SYNCHRONOUS_MODE),
+                    dynamic(DynamicKeys.SYNCHRONOUS_MODE_STRICT),
+                    dynamic(DynamicKeys.SYNCHRONOUS_NODE_COUNT),
+                    dynamic(DynamicKeys.SYNCHRONOUS_STANDBY_TIMEOUT),
+                    dynamic(DynamicKeys.SYNCHRONOUS_CROSS_SITE),
+                    dynamic(DynamicKeys.FAILSAFE_MODE),
+                    dynamic(DynamicKeys.CHECK_TIMELINE),
+                    dynamic(DynamicKeys.PAUSE),
                     dynamic(
                             "standby_cluster",
                             MAPPING,
@@ -158,21 +74,9 @@ final class DynamicSettings {
                             "standby_cluster.recovery_min_apply_delay",
                             OPTIONAL_TEXT,
                             "Delay before the standby leader applies WAL."),
-                    dynamic(
-                                    "archived_timeline",
-                                    number(0, Integer.MAX_VALUE),
-                                    "Confirms that backups are restorable up to this timeline, which ends the primary's alarms `timeline_gap` and `archive_incomplete`. Ignored if above the current timeline.")
-                            .or("0"),
-                    dynamic(
-                                    "member_slots_ttl",
-                                    seconds(0),
-                                    "Time for which the replication slot of an absent member is retained.")
-                            .or("1800"),
-                    dynamic(
-                                    "manage_synchronized_standby_slots",
-                                    FLAG,
-                                    "In synchronous mode on PostgreSQL 17 and later, sets `synchronized_standby_slots` to the slots of the synchronous standbys.")
-                            .or("false"),
+                    dynamic(DynamicKeys.ARCHIVED_TIMELINE),
+                    dynamic(DynamicKeys.MEMBER_SLOTS_TTL),
+                    dynamic(DynamicKeys.MANAGE_SYNCHRONIZED_STANDBY_SLOTS),
                     dynamic("slots", MAPPING, "Permanent replication slots, by name."),
                     dynamic("permanent_slots", MAPPING, "Legacy name of `slots`."),
                     dynamic("permanent_replication_slots", MAPPING, "Legacy name of `slots`."),
@@ -180,11 +84,7 @@ final class DynamicSettings {
                             "ignore_slots",
                             LISTING,
                             "Replication slots that the agent does not manage or drop."),
-                    dynamic(
-                                    "citus_retired",
-                                    FLAG,
-                                    "Retires this Citus worker group: the coordinator removes it from `pg_dist_node` when it has no shards.")
-                            .or("false"),
+                    dynamic(DynamicKeys.CITUS_RETIRED),
                     dynamic(
                             "chaos",
                             choice("allowed"),

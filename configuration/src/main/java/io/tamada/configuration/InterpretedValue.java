@@ -4,6 +4,7 @@ import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.Setting.Layer;
 import io.tamada.configuration.Setting.Need;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.AgentKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -69,6 +70,8 @@ record InterpretedValue(@Nullable Object value, @Nullable Severity severity, Str
                     "postgresql.remove_data_directory_on_rewind_failure",
                     "postgresql.remove_data_directory_on_diverged_timelines");
 
+    private static final ValueType LEVEL = Setting.local(AgentKeys.LOG_LEVEL).type();
+
     private static final List<String> LEVELS =
             List.of("DEBUG", "INFO", "WARNING", "ERROR", "CRITICAL");
 
@@ -121,7 +124,7 @@ record InterpretedValue(@Nullable Object value, @Nullable Severity severity, Str
     /// Normalizes a value to the notation that the agent's components expect.
     private static @Nullable Object normalized(Setting setting, Object value) {
         ValueType type = setting.type();
-        if (type.equals(AgentSettings.LEVEL) && value instanceof Long number) {
+        if (type.equals(LEVEL) && value instanceof Long number) {
             return LEVELS.get(Math.clamp(Math.ceilDiv(number, 10) - 1, 0, LEVELS.size() - 1));
         }
         return switch (type) {

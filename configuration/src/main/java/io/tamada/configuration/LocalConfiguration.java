@@ -7,6 +7,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.AgentKeys;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -159,7 +160,7 @@ public final class LocalConfiguration {
 
     public String namespace() {
         Object value = document().at("namespace");
-        return value == null ? "/service" : value.toString();
+        return value == null ? AgentKeys.NAMESPACE.defaultValue() : value.toString();
     }
 
     /// Returns the DCS section to use: the first configured one in alphabetical order.

@@ -1,7 +1,6 @@
 package io.tamada.configuration;
 
 import static io.tamada.configuration.AgentSettings.FILE;
-import static io.tamada.configuration.AgentSettings.FLAG;
 import static io.tamada.configuration.AgentSettings.LISTING;
 import static io.tamada.configuration.AgentSettings.MAPPING;
 import static io.tamada.configuration.AgentSettings.OPTIONAL_FILE;
@@ -13,6 +12,7 @@ import static io.tamada.configuration.Setting.local;
 
 import io.tamada.configuration.Setting.Effect;
 import io.tamada.configuration.Setting.Need;
+import io.tamada.ha.settings.PostgresKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -121,24 +121,14 @@ final class PostgresSettingsList {
                                                 "Directory of the PostgreSQL configuration files. Default: `data_dir`.")
                                         .with(Effect.RESTART)
                                         .env("POSTGRESQL_CONFIG_DIR"),
-                                both(
-                                                "postgresql.config_base_name",
-                                                TEXT,
-                                                "Base name of the configuration file.")
-                                        .or("postgresql")
-                                        .with(Effect.RESTART),
+                                both(PostgresKeys.CONFIG_BASE_NAME).with(Effect.RESTART),
                                 local(
                                                 "postgresql.bin_dir",
                                                 OPTIONAL_FILE,
                                                 "Directory of the PostgreSQL binaries. Default: search `PATH`.")
                                         .with(Effect.RESTART)
                                         .env("POSTGRESQL_BIN_DIR"),
-                                both(
-                                                "postgresql.database",
-                                                TEXT,
-                                                "Database that the agent connects to.")
-                                        .or("postgres")
-                                        .with(Effect.RESTART),
+                                both(PostgresKeys.DATABASE).with(Effect.RESTART),
                                 local(
                                                 "postgresql.pgpass",
                                                 OPTIONAL_FILE,
@@ -201,27 +191,15 @@ final class PostgresSettingsList {
                                         "postgresql.recovery_conf",
                                         MAPPING,
                                         "Additional recovery settings for a standby."),
-                                both(
-                                                "postgresql.use_unix_socket",
-                                                FLAG,
-                                                "Makes the agent connect to PostgreSQL through the Unix socket.")
-                                        .or("false"),
-                                both(
-                                                "postgresql.use_unix_socket_repl",
-                                                FLAG,
-                                                "Makes local replication connections use the Unix socket.")
-                                        .or("false"),
+                                both(PostgresKeys.USE_UNIX_SOCKET),
+                                both(PostgresKeys.USE_UNIX_SOCKET_REPL),
                                 local(
                                                 "postgresql.server_log",
                                                 FILE,
                                                 "File that receives PostgreSQL's stderr: the output until `logging_collector` starts, or the whole log if that is off. The last 32 MB are kept.")
                                         .with(Effect.RESTART),
                                 both("postgresql.krbsrvname", TEXT, "Kerberos service name."),
-                                dynamic(
-                                                "postgresql.use_slots",
-                                                FLAG,
-                                                "Enables replication slots for members.")
-                                        .or("true")));
+                                dynamic(PostgresKeys.USE_SLOTS)));
         for (String role : List.of("primary", "replica", "standby_leader")) {
             all.add(
                     both(
@@ -246,11 +224,7 @@ final class PostgresSettingsList {
         List<Setting> all =
                 new ArrayList<>(
                         List.of(
-                                both(
-                                                "postgresql.create_replica_methods",
-                                                LISTING,
-                                                "Methods for creating a replica, tried in order.")
-                                        .or("basebackup"),
+                                both(PostgresKeys.CREATE_REPLICA_METHODS, LISTING),
                                 both(
                                         "postgresql.create_replica_method",
                                         LISTING,
@@ -260,41 +234,16 @@ final class PostgresSettingsList {
                                         BASEBACKUP_OPTIONS,
                                         "Options for pg_basebackup."),
                                 both("postgresql.rewind", REWIND_OPTIONS, "Options for pg_rewind."),
-                                both(
-                                                "postgresql.use_pg_rewind",
-                                                FLAG,
-                                                "Uses pg_rewind to rejoin a former primary whose timeline has diverged.")
-                                        .or("false"),
-                                both(
-                                                "postgresql.remove_data_directory_on_rewind_failure",
-                                                FLAG,
-                                                "Removes the data directory and clones the member again if pg_rewind fails.")
-                                        .or("false"),
-                                both(
-                                                "postgresql.remove_data_directory_on_diverged_timelines",
-                                                FLAG,
-                                                "Removes the data directory and clones the member again if its timeline has diverged.")
-                                        .or("false"),
-                                both(
-                                                "postgresql.remove_data_directory_on_missing_wal",
-                                                FLAG,
-                                                "Removes the data directory and clones the member again if the upstream server no longer has the required WAL.")
-                                        .or("false"),
-                                both(
-                                                "postgresql.trial_start",
-                                                FLAG,
-                                                "Tries each change of the parameters and access rules in a temporary server, and keeps out what fails or would lock out the agent or replication.")
-                                        .or("true"),
+                                both(PostgresKeys.USE_PG_REWIND),
+                                both(PostgresKeys.REMOVE_DATA_DIRECTORY_ON_REWIND_FAILURE),
+                                both(PostgresKeys.REMOVE_DATA_DIRECTORY_ON_DIVERGED_TIMELINES),
+                                both(PostgresKeys.REMOVE_DATA_DIRECTORY_ON_MISSING_WAL),
+                                both(PostgresKeys.TRIAL_START),
                                 both(
                                         "postgresql.keep_diverged_wal",
                                         TEXT,
                                         "Directory in which diverged WAL is saved after a failover, with a list of its transactions, before it is discarded."),
-                                both(
-                                                "postgresql.pg_ctl_timeout",
-                                                new ValueType.Amount(
-                                                        ValueType.Amount.Unit.SECONDS, 1, 86_400),
-                                                "Timeout for a PostgreSQL start, stop or restart. An operation that is still making progress continues.")
-                                        .or("60"),
+                                both(PostgresKeys.PG_CTL_TIMEOUT),
                                 both(
                                         "postgresql.pre_promote",
                                         TEXT,

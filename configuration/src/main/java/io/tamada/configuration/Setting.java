@@ -1,6 +1,8 @@
 package io.tamada.configuration;
 
+import io.tamada.ha.settings.Key;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The definition of one setting, used for parsing, validation, environment variables and
@@ -75,6 +77,47 @@ public record Setting(
 
     static Setting both(String path, ValueType type, String doc) {
         return local(path, type, doc).in(Layer.BOTH);
+    }
+
+    static Setting local(Key key) {
+        return switch (key) {
+            case Key.Flag flag -> declared(key, new ValueType.Flag(), flag.defaultValue());
+            case Key.Text text -> local(text, new ValueType.Text());
+            case Key.Choice choice ->
+                    declared(
+                            key,
+                            new ValueType.Choice(Set.copyOf(choice.words())),
+                            choice.defaultValue());
+            case Key.Amount amount ->
+                    declared(
+                            key,
+                            new ValueType.Amount(
+                                    ValueType.Amount.Unit.valueOf(amount.unit().name()),
+                                    amount.min(),
+                                    amount.max()),
+                            amount.defaultValue());
+        };
+    }
+
+    /// For a text that has a form of its own, such as a path.
+    static Setting local(Key.Text key, ValueType type) {
+        return declared(key, type, key.defaultValue());
+    }
+
+    static Setting dynamic(Key key) {
+        return local(key).in(Layer.DYNAMIC);
+    }
+
+    static Setting both(Key key) {
+        return local(key).in(Layer.BOTH);
+    }
+
+    static Setting both(Key.Text key, ValueType type) {
+        return local(key, type).in(Layer.BOTH);
+    }
+
+    private static Setting declared(Key key, ValueType type, Object defaultValue) {
+        return local(key.name(), type, key.doc()).or(defaultValue.toString());
     }
 
     private Setting in(Layer value) {

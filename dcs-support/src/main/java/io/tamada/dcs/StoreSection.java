@@ -1,12 +1,14 @@
 package io.tamada.dcs;
 
 import io.tamada.dcs.tls.PemTls;
+import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Values;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the settings of a DCS configuration section. Errors give the setting's name, its value and
@@ -69,6 +71,19 @@ public record StoreSection(String name, ConfigDocument settings) {
                                         "'"
                                                 + value
                                                 + "' is not a valid boolean; use true or false"));
+    }
+
+    /// Returns a boolean setting, or its declared default; false if it has none.
+    ///
+    /// @throws IllegalArgumentException if the value is not a boolean
+    public boolean flagOf(StoreSetting setting) {
+        return flag(setting.name(), Values.bool(setting.standard()).orElse(false));
+    }
+
+    /// Returns a setting as [#text] does, or its declared default; empty if it has none.
+    public String textOf(StoreSetting setting) {
+        String text = text(setting.name());
+        return text != null ? text : Objects.toString(setting.standard(), "");
     }
 
     /// Returns a port setting.

@@ -83,7 +83,8 @@ class ArchitectureTest {
     /// which the two inner packages therefore know as well.
     private static final Map<String, Set<String>> PACKAGES =
             Map.ofEntries(
-                    Map.entry("model", Set.of()),
+                    Map.entry("settings", Set.of()),
+                    Map.entry("model", Set.of("settings")),
                     Map.entry("time", Set.of("model")),
                     Map.entry("dcs", Set.of("model", "time")),
                     Map.entry("port", Set.of("model", "time", "dcs")),

@@ -2,12 +2,14 @@ package io.tamada.node;
 
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.pg.guard.MachineWatchdog;
 import io.tamada.pg.guard.WatchdogSettings;
 import java.util.Locale;
+import java.util.Objects;
 
 /// The configured lease guard and watchdog, which stop PostgreSQL or reset the host when the agent
 /// cannot.
@@ -45,7 +47,11 @@ final class Fencing {
     }
 
     private static LeaseGuard.Mode guardMode(LocalConfiguration local) {
-        String word = String.valueOf(local.document().at("lease_guard")).toLowerCase(Locale.ROOT);
+        String word =
+                Objects.toString(
+                                local.document().at("lease_guard"),
+                                AgentKeys.LEASE_GUARD.defaultValue())
+                        .toLowerCase(Locale.ROOT);
         return switch (word) {
             case "off", "false", "disabled" -> LeaseGuard.Mode.OFF;
             case "required", "require" -> LeaseGuard.Mode.REQUIRED;

@@ -5,6 +5,7 @@ import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.node.pooler.PoolerSettings;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
@@ -168,7 +169,8 @@ final class Preflight {
 
     private void programs() {
         List<String> needed = new ArrayList<>(PROGRAMS);
-        if (configuration.flag(false, "postgresql", "use_pg_rewind")) {
+        if (configuration.flag(
+                PostgresKeys.USE_PG_REWIND.defaultValue(), PostgresKeys.USE_PG_REWIND.path())) {
             needed.add("pg_rewind");
         }
         String directory = text("postgresql", "bin_dir");

@@ -2,6 +2,8 @@ package io.tamada.rest;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.AgentKeys;
+import io.tamada.ha.settings.Key;
 import io.tamada.rest.http.CipherSuites;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -45,12 +48,6 @@ public record RestSettings(
         Set<String> trustedOrigins) {
 
     private static final String SECTION = "restapi";
-
-    /// When the backlog is full, a client retries only after a second. Any burst of health checks
-    /// fills Patroni's backlog of five.
-    private static final int BACKLOG_DEFAULT = 1024;
-
-    private static final int BACKLOG_MAX = 4096;
 
     public RestSettings {
         allowlist = List.copyOf(allowlist);
@@ -124,8 +121,8 @@ public record RestSettings(
                 false,
                 false,
                 Map.of(),
-                ServerTokens.ORIGINAL,
-                BACKLOG_DEFAULT,
+                tokens(ConfigDocument.EMPTY),
+                (int) AgentKeys.RESTAPI_REQUEST_QUEUE_SIZE.defaultValue(),
                 Limits.DEFAULT,
                 Set.of());
     }
@@ -153,11 +150,11 @@ public record RestSettings(
                 Credentials.of(SECTION, section),
                 tls,
                 texts(section, "allowlist", "a list of host names, addresses and networks"),
-                flag(section, "allowlist_include_members"),
+                flag(section, AgentKeys.RESTAPI_ALLOWLIST_INCLUDE_MEMBERS),
                 authenticateReads(section, tls),
                 headers(section, tls != null),
                 tokens(section),
-                (int) number(section, "request_queue_size", BACKLOG_DEFAULT, 0, BACKLOG_MAX),
+                (int) number(section, AgentKeys.RESTAPI_REQUEST_QUEUE_SIZE),
                 Limits.DEFAULT,
                 origins(section));
     }
@@ -170,7 +167,7 @@ public record RestSettings(
     }
 
     private static boolean authenticateReads(ConfigDocument section, @Nullable Tls tls) {
-        boolean wanted = flag(section, "authenticate_reads");
+        boolean wanted = flag(section, AgentKeys.RESTAPI_AUTHENTICATE_READS);
         if (wanted
                 && Credentials.of(SECTION, section) == null
                 && (tls == null || tls.verifyClient() == VerifyClient.NONE)) {
@@ -209,8 +206,7 @@ public record RestSettings(
     }
 
     private static VerifyClient verifyClient(ConfigDocument section) {
-        Object raw = section.at("verify_client");
-        String text = raw == null ? "none" : raw.toString().toLowerCase(Locale.ROOT);
+        String text = word(section, AgentKeys.RESTAPI_VERIFY_CLIENT);
         return switch (text) {
             case "none" -> VerifyClient.NONE;
             case "optional" -> VerifyClient.OPTIONAL;
@@ -220,8 +216,7 @@ public record RestSettings(
     }
 
     private static ServerTokens tokens(ConfigDocument section) {
-        Object raw = section.at("server_tokens");
-        String text = raw == null ? "original" : raw.toString().toLowerCase(Locale.ROOT);
+        String text = word(section, AgentKeys.RESTAPI_SERVER_TOKENS);
         return switch (text) {
             case "original" -> ServerTokens.ORIGINAL;
             case "minimal" -> ServerTokens.MINIMAL;
@@ -288,20 +283,26 @@ public record RestSettings(
         return raw == null || raw.toString().isBlank() ? null : Path.of(raw.toString());
     }
 
-    private static boolean flag(ConfigDocument section, String key) {
-        Object raw = section.at(key);
-        return raw != null && Values.bool(raw).orElseThrow(() -> wrong(key, raw, "true or false"));
+    private static String word(ConfigDocument section, Key.Choice key) {
+        return Objects.toString(section.at(key.leaf()), key.defaultValue())
+                .toLowerCase(Locale.ROOT);
     }
 
-    private static long number(
-            ConfigDocument section, String key, long fallback, long min, long max) {
-        Object raw = section.at(key);
+    private static boolean flag(ConfigDocument section, Key.Flag key) {
+        Object raw = section.at(key.leaf());
+        return raw == null
+                ? key.defaultValue()
+                : Values.bool(raw).orElseThrow(() -> wrong(key.leaf(), raw, "true or false"));
+    }
+
+    private static long number(ConfigDocument section, Key.Amount key) {
+        Object raw = section.at(key.leaf());
         if (raw == null) {
-            return fallback;
+            return key.defaultValue();
         }
-        long value = Values.integer(raw).orElse(min - 1);
-        if (value < min || value > max) {
-            throw wrong(key, raw, "a number from " + min + " to " + max);
+        long value = Values.integer(raw).orElse(key.min() - 1);
+        if (!key.allows(value)) {
+            throw wrong(key.leaf(), raw, "a number from " + key.min() + " to " + key.max());
         }
         return value;
     }

@@ -2,6 +2,8 @@ package io.tamada.agent.log;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.AgentKeys;
+import io.tamada.ha.settings.Key;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +36,7 @@ public record LogSettings(
         Map<String, LogLevel> loggers,
         boolean deduplicateHeartbeats) {
 
-    static final String DEFAULT_FORMAT = "%(asctime)s %(levelname)s: %(message)s";
+    static final String DEFAULT_FORMAT = AgentKeys.LOG_FORMAT.defaultValue();
 
     private static final int QUEUE_SIZE_MAX = 1_000_000;
 
@@ -66,8 +68,9 @@ public record LogSettings(
     /// Parses the section. Invalid values are treated as unset, because validation has already
     /// reported them.
     public static LogSettings of(ConfigDocument log) {
+        Key.Amount files = AgentKeys.LOG_FILE_NUM;
         Object format = log.at("format");
-        boolean json = "json".equalsIgnoreCase(text(log, "type", "plain"));
+        boolean json = "json".equalsIgnoreCase(word(log, AgentKeys.LOG_TYPE));
         String date = text(log, "dateformat", "");
         String directory = text(log, "dir", "");
         Map<String, LogLevel> loggers = new LinkedHashMap<>();
@@ -89,8 +92,8 @@ public record LogSettings(
                 });
         return new LogSettings(
                 json,
-                LogLevel.named(text(log, "level", "INFO")),
-                LogLevel.named(text(log, "traceback_level", "ERROR")),
+                LogLevel.named(word(log, AgentKeys.LOG_LEVEL)),
+                LogLevel.named(word(log, AgentKeys.LOG_TRACEBACK_LEVEL)),
                 format instanceof String pattern && !pattern.isBlank() ? pattern : DEFAULT_FORMAT,
                 fields(format),
                 date.isBlank() ? null : date,
@@ -98,15 +101,18 @@ public record LogSettings(
                 queueSize(log),
                 directory.isBlank() ? null : Path.of(directory),
                 (int) number(log, "mode", -1, 0, 511),
-                (int) number(log, "file_num", 4, 0, Integer.MAX_VALUE),
-                Values.bytes(log.at("file_size")).orElse(25_000_000),
+                (int) number(log, files.leaf(), files.defaultValue(), files.min(), files.max()),
+                Values.bytes(log.at("file_size")).orElse(AgentKeys.LOG_FILE_SIZE.defaultValue()),
                 loggers,
-                Values.bool(log.at("deduplicate_heartbeat_logs")).orElse(false));
+                Values.bool(log.at("deduplicate_heartbeat_logs"))
+                        .orElse(AgentKeys.LOG_DEDUPLICATE_HEARTBEAT_LOGS.defaultValue()));
     }
 
     /// Patroni's "no limit" maps to the maximum size.
     private static int queueSize(ConfigDocument log) {
-        long given = Values.integer(log.at("max_queue_size")).orElse(1000);
+        long given =
+                Values.integer(log.at("max_queue_size"))
+                        .orElse(AgentKeys.LOG_MAX_QUEUE_SIZE.defaultValue());
         return (int) (given <= 0 ? QUEUE_SIZE_MAX : Math.min(given, QUEUE_SIZE_MAX));
     }
 
@@ -131,6 +137,10 @@ public record LogSettings(
                             .forEach(field -> fields.put(field, field));
         }
         return fields;
+    }
+
+    private static String word(ConfigDocument log, Key.Choice key) {
+        return text(log, key.leaf(), key.defaultValue());
     }
 
     private static String text(ConfigDocument log, String key, String fallback) {

@@ -5,6 +5,9 @@ import io.tamada.configuration.launch.BackendJars;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.AgentKeys;
+import io.tamada.ha.settings.DynamicKeys;
+import io.tamada.ha.settings.Key;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// @param section the DCS section to use; null for the first configured one
 public record ClientSettings(ConfigDocument document, @Nullable String section, InputNames names) {
 
-    private static final String NAMESPACE = "/service";
-
     /// The default cluster name; null if not configured.
     public @Nullable String scope() {
         return text("scope");
@@ -23,7 +24,7 @@ public record ClientSettings(ConfigDocument document, @Nullable String section, 
 
     String namespace() {
         String configured = text("namespace");
-        return configured == null ? NAMESPACE : configured;
+        return configured == null ? AgentKeys.NAMESPACE.defaultValue() : configured;
     }
 
     /// The Citus group of the configuration; null when it has no usable `citus` section.
@@ -38,14 +39,19 @@ public record ClientSettings(ConfigDocument document, @Nullable String section, 
 
     HaTimings timings() {
         return HaTimings.adjusted(
-                        number("ttl", 30), number("loop_wait", 10), number("retry_timeout", 10))
+                        number(DynamicKeys.TTL),
+                        number(DynamicKeys.LOOP_WAIT),
+                        number(DynamicKeys.RETRY_TIMEOUT))
                 .timings();
     }
 
     /// The credentials and TLS settings for the REST API.
     public RestAccess restAccess(boolean insecure) {
         String credentials = credentials("ctl");
-        boolean unverified = insecure || Values.bool(document.at("ctl", "insecure")).orElse(false);
+        boolean unverified =
+                insecure
+                        || Values.bool(document.at("ctl", "insecure"))
+                                .orElse(AgentKeys.CTL_INSECURE.defaultValue());
         String cacert = text("ctl", "cacert");
         return new RestAccess(
                 credentials == null ? credentials("restapi") : credentials,
@@ -89,7 +95,7 @@ public record ClientSettings(ConfigDocument document, @Nullable String section, 
         return value == null || value.toString().isEmpty() ? null : value.toString();
     }
 
-    private long number(String key, long defaultValue) {
-        return Values.integer(document.at(key)).orElse(defaultValue);
+    private long number(Key.Amount key) {
+        return Values.integer(document.at(key.path())).orElse(key.defaultValue());
     }
 }

@@ -25,6 +25,7 @@ record ConsulSettings(
         @Nullable PemTls tls,
         @Nullable Service service) {
 
+    static final String HOST = "127.0.0.1";
     static final int PORT = 8500;
 
     ConsulSettings {
@@ -74,9 +75,9 @@ record ConsulSettings(
                     word("consistency", Consistency.CONSISTENT),
                     section.list("checks"),
                     address.getScheme().equals("https")
-                            ? section.tls(section.flag("verify", true))
+                            ? section.tls(section.flagOf(SectionSettings.VERIFY))
                             : null,
-                    section.flag("register_service", false) ? service() : null);
+                    section.flagOf(SectionSettings.REGISTER_SERVICE) ? service() : null);
         }
 
         private URI address() {
@@ -90,13 +91,12 @@ record ConsulSettings(
                 }
             }
             String host = section.text("host");
-            String given = host == null ? "127.0.0.1" : host;
+            String given = host == null ? HOST : host;
             try {
                 UrlHost place = UrlHost.of(new URI("consul://" + given));
-                String scheme = section.text("scheme");
                 return address(
                         "host",
-                        scheme == null ? "http" : scheme,
+                        section.textOf(SectionSettings.SCHEME),
                         place,
                         section.port("port", PORT));
             } catch (URISyntaxException _) {
@@ -120,15 +120,15 @@ record ConsulSettings(
         }
 
         private Service service() {
-            String interval = section.text("service_check_interval");
-            if (interval != null && !interval.matches("([0-9]+(\\.[0-9]+)?(ms|s|m|h))+")) {
+            String interval = section.textOf(SectionSettings.SERVICE_CHECK_INTERVAL);
+            if (!interval.matches("([0-9]+(\\.[0-9]+)?(ms|s|m|h))+")) {
                 throw section.wrong(
                         "service_check_interval",
                         "'" + interval + "' is not a duration with a unit, such as 5s or 1m");
             }
             return new Service(
                     section.list("service_tags"),
-                    interval == null ? "5s" : interval,
+                    interval,
                     section.text("service_check_tls_server_name"));
         }
 

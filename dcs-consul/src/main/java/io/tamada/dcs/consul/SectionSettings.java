@@ -7,23 +7,47 @@ import java.util.List;
 /// The settings of the section, for validation and documentation.
 final class SectionSettings {
 
+    static final StoreSetting SCHEME =
+            StoreSetting.choice(
+                            "scheme",
+                            List.of("http", "https"),
+                            "Protocol for connections to the Consul agent.")
+                    .or("http");
+
+    static final StoreSetting VERIFY =
+            StoreSetting.of(
+                            "verify",
+                            Kind.FLAG,
+                            "Whether to verify the certificate of the Consul agent.")
+                    .or("true");
+
+    static final StoreSetting REGISTER_SERVICE =
+            StoreSetting.of(
+                            "register_service",
+                            Kind.FLAG,
+                            "Whether to register each member as a Consul service named after the scope, with its role as a tag.")
+                    .or("false");
+
+    static final StoreSetting SERVICE_CHECK_INTERVAL =
+            StoreSetting.of(
+                            "service_check_interval",
+                            Kind.TEXT,
+                            "Interval at which Consul checks the member's health through the REST API, such as 5s or 1m.")
+                    .or("5s");
+
     static final List<StoreSetting> DESCRIBED =
             List.of(
                     StoreSetting.of(
                                     "host",
                                     Kind.TEXT,
                                     "Address of the Consul agent, as host or host:port.")
-                            .or("127.0.0.1:8500"),
+                            .or(ConsulSettings.HOST + ":" + ConsulSettings.PORT),
                     StoreSetting.of(
                                     "port",
                                     Kind.PORT,
                                     "Port of the Consul agent, if host does not include one.")
-                            .or("8500"),
-                    StoreSetting.choice(
-                                    "scheme",
-                                    List.of("http", "https"),
-                                    "Protocol for connections to the Consul agent.")
-                            .or("http"),
+                            .or(Integer.toString(ConsulSettings.PORT)),
+                    SCHEME,
                     StoreSetting.of(
                             "url",
                             Kind.TEXT,
@@ -34,11 +58,7 @@ final class SectionSettings {
                                     "ACL token with write access to the cluster's keys and sessions and, with register_service, to the service.")
                             .asSecret()
                             .asReloadable(),
-                    StoreSetting.of(
-                                    "verify",
-                                    Kind.FLAG,
-                                    "Whether to verify the certificate of the Consul agent.")
-                            .or("true"),
+                    VERIFY,
                     StoreSetting.of(
                             "cacert",
                             Kind.TEXT,
@@ -61,20 +81,12 @@ final class SectionSettings {
                             "checks",
                             Kind.LIST,
                             "Consul node health checks, such as serfHealth, that invalidate the session as soon as they fail. With checks, a partitioned leader learns that it lost the lease up to ttl later than the other members, which risks split-brain. None by default."),
-                    StoreSetting.of(
-                                    "register_service",
-                                    Kind.FLAG,
-                                    "Whether to register each member as a Consul service named after the scope, with its role as a tag.")
-                            .or("false"),
+                    REGISTER_SERVICE,
                     StoreSetting.of(
                             "service_tags",
                             Kind.LIST,
                             "Additional tags for the registered service."),
-                    StoreSetting.of(
-                                    "service_check_interval",
-                                    Kind.TEXT,
-                                    "Interval at which Consul checks the member's health through the REST API, such as 5s or 1m.")
-                            .or("5s"),
+                    SERVICE_CHECK_INTERVAL,
                     StoreSetting.of(
                             "service_check_tls_server_name",
                             Kind.TEXT,

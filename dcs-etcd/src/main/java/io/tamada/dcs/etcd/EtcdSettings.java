@@ -29,6 +29,13 @@ record EtcdSettings(
         @Nullable Login login) {
 
     /// The settings, for validation and documentation.
+    static final StoreSetting USE_PROXIES =
+            StoreSetting.of(
+                            "use_proxies",
+                            Kind.FLAG,
+                            "Whether the configured servers are proxies. Disables discovery of other servers.")
+                    .or("false");
+
     static final List<StoreSetting> DESCRIBED =
             List.of(
                     StoreSetting.of("hosts", Kind.LIST, "List of etcd servers, each as host:port."),
@@ -37,7 +44,7 @@ record EtcdSettings(
                                     "port",
                                     Kind.PORT,
                                     "Port for servers that are specified without one.")
-                            .or("2379"),
+                            .or(Integer.toString(Endpoint.DEFAULT_PORT)),
                     StoreSetting.of(
                             "url",
                             Kind.TEXT,
@@ -54,11 +61,7 @@ record EtcdSettings(
                             "proxy",
                             Kind.TEXT,
                             "URL of an etcd proxy. Disables discovery of other servers."),
-                    StoreSetting.of(
-                                    "use_proxies",
-                                    Kind.FLAG,
-                                    "Whether the configured servers are proxies. Disables discovery of other servers.")
-                            .or("false"),
+                    USE_PROXIES,
                     StoreSetting.choice(
                                     "protocol",
                                     List.of("http", "https"),
@@ -124,7 +127,7 @@ record EtcdSettings(
             return new EtcdSettings(
                     endpoints,
                     records,
-                    proxy == null && !section.flag("use_proxies", false),
+                    proxy == null && !section.flagOf(USE_PROXIES),
                     records == null ? tls(url) : section.tls(true),
                     login(url));
         }

@@ -48,15 +48,15 @@ record KubernetesSettings(
                         "labels",
                         "is missing; specify the labels of this cluster's pods, for example {application: tamada}");
             }
-            String namespace = text("namespace", "default");
+            String namespace = section.textOf(SectionSettings.NAMESPACE);
             Endpoint endpoint = new Endpoint(namespace, section.text("pod_ip"), ports());
             return new KubernetesSettings(
                     namespace,
                     labels,
-                    text("scope_label", "cluster-name"),
+                    section.textOf(SectionSettings.SCOPE_LABEL),
                     roles(),
-                    section.flag("use_endpoints", false) ? endpoint : null,
-                    section.flag("bypass_api_service", false),
+                    section.flagOf(SectionSettings.USE_ENDPOINTS) ? endpoint : null,
+                    section.flagOf(SectionSettings.BYPASS_API_SERVICE),
                     section.file("cacert"),
                     section.text("context"),
                     codes());
@@ -64,10 +64,10 @@ record KubernetesSettings(
 
         private RoleLabels roles() {
             return new RoleLabels(
-                    text("role_label", "role"),
-                    text("leader_label_value", "primary"),
-                    text("follower_label_value", "replica"),
-                    text("standby_leader_label_value", "primary"),
+                    section.textOf(SectionSettings.ROLE_LABEL),
+                    section.textOf(SectionSettings.LEADER_LABEL_VALUE),
+                    section.textOf(SectionSettings.FOLLOWER_LABEL_VALUE),
+                    section.textOf(SectionSettings.STANDBY_LEADER_LABEL_VALUE),
                     section.text("tmp_role_label"),
                     labels("bootstrap_labels"));
         }
@@ -126,11 +126,6 @@ record KubernetesSettings(
                 codes.add((int) code);
             }
             return codes;
-        }
-
-        private String text(String key, String fallback) {
-            String text = section.text(key);
-            return text == null ? fallback : text;
         }
     }
 }

@@ -7,28 +7,72 @@ import java.util.List;
 /// The settings of the section, for validation and documentation.
 final class SectionSettings {
 
+    static final StoreSetting NAMESPACE =
+            StoreSetting.of(
+                            "namespace",
+                            Kind.TEXT,
+                            "Kubernetes namespace of the pods and of the cluster's objects. A top-level `namespace` without a slash overrides it.")
+                    .or("default");
+
+    static final StoreSetting SCOPE_LABEL =
+            StoreSetting.of(
+                            "scope_label",
+                            Kind.TEXT,
+                            "Name of the label that contains the scope, on pods and objects.")
+                    .or("cluster-name");
+
+    static final StoreSetting USE_ENDPOINTS =
+            StoreSetting.of(
+                            "use_endpoints",
+                            Kind.FLAG,
+                            "Whether to store the cluster state in Endpoints objects instead of ConfigMaps. A Service named after the scope then routes to the primary.")
+                    .or("false");
+
+    static final StoreSetting ROLE_LABEL =
+            StoreSetting.of(
+                            "role_label",
+                            Kind.TEXT,
+                            "Name of the pod label that contains the member's role.")
+                    .or("role");
+
+    static final StoreSetting LEADER_LABEL_VALUE =
+            StoreSetting.of(
+                            "leader_label_value",
+                            Kind.TEXT,
+                            "Value of the role label on the primary.")
+                    .or("primary");
+
+    static final StoreSetting FOLLOWER_LABEL_VALUE =
+            StoreSetting.of(
+                            "follower_label_value",
+                            Kind.TEXT,
+                            "Value of the role label on a replica.")
+                    .or("replica");
+
+    static final StoreSetting STANDBY_LEADER_LABEL_VALUE =
+            StoreSetting.of(
+                            "standby_leader_label_value",
+                            Kind.TEXT,
+                            "Value of the role label on the leader of a standby cluster.")
+                    .or("primary");
+
+    static final StoreSetting BYPASS_API_SERVICE =
+            StoreSetting.of(
+                            "bypass_api_service",
+                            Kind.FLAG,
+                            "Whether to connect to the API servers directly instead of through the kubernetes Service.")
+                    .or("false");
+
     static final List<StoreSetting> DESCRIBED =
             List.of(
-                    StoreSetting.of(
-                                    "namespace",
-                                    Kind.TEXT,
-                                    "Kubernetes namespace of the pods and of the cluster's objects.")
-                            .or("default"),
+                    NAMESPACE,
                     StoreSetting.of(
                                     "labels",
                                     Kind.MAPPING,
                                     "Labels that select the cluster's pods, for example {application: tamada}. They are also set on the objects that Tamada creates.")
                             .asRequired(),
-                    StoreSetting.of(
-                                    "scope_label",
-                                    Kind.TEXT,
-                                    "Name of the label that contains the scope, on pods and objects.")
-                            .or("cluster-name"),
-                    StoreSetting.of(
-                                    "use_endpoints",
-                                    Kind.FLAG,
-                                    "Whether to store the cluster state in Endpoints objects instead of ConfigMaps. A Service named after the scope then routes to the primary.")
-                            .or("false"),
+                    SCOPE_LABEL,
+                    USE_ENDPOINTS,
                     StoreSetting.of(
                             "pod_ip",
                             Kind.TEXT,
@@ -41,26 +85,10 @@ final class SectionSettings {
                             "port",
                             Kind.TEXT,
                             "Ignored. Accepted because Spilo-style images copy the container variable KUBERNETES_PORT here."),
-                    StoreSetting.of(
-                                    "role_label",
-                                    Kind.TEXT,
-                                    "Name of the pod label that contains the member's role.")
-                            .or("role"),
-                    StoreSetting.of(
-                                    "leader_label_value",
-                                    Kind.TEXT,
-                                    "Value of the role label on the primary.")
-                            .or("primary"),
-                    StoreSetting.of(
-                                    "follower_label_value",
-                                    Kind.TEXT,
-                                    "Value of the role label on a replica.")
-                            .or("replica"),
-                    StoreSetting.of(
-                                    "standby_leader_label_value",
-                                    Kind.TEXT,
-                                    "Value of the role label on the leader of a standby cluster.")
-                            .or("primary"),
+                    ROLE_LABEL,
+                    LEADER_LABEL_VALUE,
+                    FOLLOWER_LABEL_VALUE,
+                    STANDBY_LEADER_LABEL_VALUE,
                     StoreSetting.of(
                             "tmp_role_label",
                             Kind.TEXT,
@@ -69,11 +97,7 @@ final class SectionSettings {
                             "bootstrap_labels",
                             Kind.MAPPING,
                             "Labels that the pod has only while it bootstraps the cluster or creates a replica."),
-                    StoreSetting.of(
-                                    "bypass_api_service",
-                                    Kind.FLAG,
-                                    "Whether to connect to the API servers directly instead of through the kubernetes Service.")
-                            .or("false"),
+                    BYPASS_API_SERVICE,
                     StoreSetting.of(
                             "retriable_http_codes",
                             Kind.LIST,

@@ -43,6 +43,38 @@ record RaftSettings(
     static final int PORT = 2222;
 
     /// The section's settings, for validation and documentation.
+    static final StoreSetting MIN_TIMEOUT =
+            StoreSetting.of(
+                            "min_timeout",
+                            Kind.SECONDS,
+                            "Minimum election timeout: how long a node waits without a leader heartbeat before it starts an election.")
+                    .or("0.4");
+
+    static final StoreSetting MAX_TIMEOUT =
+            StoreSetting.of("max_timeout", Kind.SECONDS, "Maximum election timeout.").or("1.4");
+
+    static final StoreSetting CONNECTION_TIMEOUT =
+            StoreSetting.of(
+                            "connection_timeout",
+                            Kind.SECONDS,
+                            "Timeout for a request to another node.")
+                    .or("3.5");
+
+    static final StoreSetting APPEND_ENTRIES_PERIOD =
+            StoreSetting.of(
+                            "append_entries_period",
+                            Kind.SECONDS,
+                            "Interval between leader heartbeats. If unset, the leader sends three heartbeats per election timeout.")
+                    .or("0.1");
+
+    static final StoreSetting CONNECTION_RETRY_TIME =
+            StoreSetting.of("connection_retry_time", Kind.SECONDS, "Accepted for compatibility.")
+                    .or("5.0");
+
+    static final StoreSetting LEADER_FALLBACK_TIMEOUT =
+            StoreSetting.of("leader_fallback_timeout", Kind.SECONDS, "Accepted for compatibility.")
+                    .or("30.0");
+
     static final List<StoreSetting> DESCRIBED =
             List.of(
                     StoreSetting.of(
@@ -79,33 +111,12 @@ record RaftSettings(
                             "keyfile",
                             Kind.TEXT,
                             "Private key file of this node in PEM format. Defaults to certfile."),
-                    StoreSetting.of(
-                                    "min_timeout",
-                                    Kind.SECONDS,
-                                    "Minimum election timeout: how long a node waits without a leader heartbeat before it starts an election.")
-                            .or("0.4"),
-                    StoreSetting.of("max_timeout", Kind.SECONDS, "Maximum election timeout.")
-                            .or("1.4"),
-                    StoreSetting.of(
-                                    "connection_timeout",
-                                    Kind.SECONDS,
-                                    "Timeout for a request to another node.")
-                            .or("3.5"),
-                    StoreSetting.of(
-                                    "append_entries_period",
-                                    Kind.SECONDS,
-                                    "Interval between leader heartbeats. If unset, the leader sends three heartbeats per election timeout.")
-                            .or("0.1"),
-                    StoreSetting.of(
-                                    "connection_retry_time",
-                                    Kind.SECONDS,
-                                    "Accepted for compatibility.")
-                            .or("5.0"),
-                    StoreSetting.of(
-                                    "leader_fallback_timeout",
-                                    Kind.SECONDS,
-                                    "Accepted for compatibility.")
-                            .or("30.0"));
+                    MIN_TIMEOUT,
+                    MAX_TIMEOUT,
+                    CONNECTION_TIMEOUT,
+                    APPEND_ENTRIES_PERIOD,
+                    CONNECTION_RETRY_TIME,
+                    LEADER_FALLBACK_TIMEOUT);
 
     RaftSettings {
         partners = List.copyOf(partners);
@@ -201,12 +212,12 @@ record RaftSettings(
     }
 
     private static Timing timing(ConfigDocument section) {
-        double min = seconds(section, "min_timeout", 0.4);
-        double max = seconds(section, "max_timeout", 1.4);
-        double connection = seconds(section, "connection_timeout", 3.5);
-        double period = seconds(section, "append_entries_period", 0.1);
-        double retry = seconds(section, "connection_retry_time", 5.0);
-        double fallback = seconds(section, "leader_fallback_timeout", 30.0);
+        double min = seconds(section, MIN_TIMEOUT);
+        double max = seconds(section, MAX_TIMEOUT);
+        double connection = seconds(section, CONNECTION_TIMEOUT);
+        double period = seconds(section, APPEND_ENTRIES_PERIOD);
+        double retry = seconds(section, CONNECTION_RETRY_TIME);
+        double fallback = seconds(section, LEADER_FALLBACK_TIMEOUT);
         boolean given = TIMING_KEYS.stream().anyMatch(key -> section.at(key) != null);
         if (given) {
             require(
@@ -245,11 +256,9 @@ record RaftSettings(
         }
     }
 
-    private static double seconds(ConfigDocument section, String key, double preset) {
-        Object value = section.at(key);
-        if (value == null) {
-            return preset;
-        }
+    private static double seconds(ConfigDocument section, StoreSetting setting) {
+        String key = setting.name();
+        Object value = section.at(key) == null ? setting.standard() : section.at(key);
         try {
             double seconds = Double.parseDouble(String.valueOf(value));
             require(seconds >= 0 && seconds < 3600, key, seconds, "a number of seconds below 3600");

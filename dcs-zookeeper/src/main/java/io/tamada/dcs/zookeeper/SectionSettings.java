@@ -7,6 +7,16 @@ import java.util.List;
 /// The settings of the `zookeeper` section, for validation and documentation.
 final class SectionSettings {
 
+    static final StoreSetting USE_SSL =
+            StoreSetting.of("use_ssl", Kind.FLAG, "Whether to connect with TLS.").or("false");
+
+    static final StoreSetting VERIFY =
+            StoreSetting.of(
+                            "verify",
+                            Kind.FLAG,
+                            "Whether to verify that a server's certificate matches its host name.")
+                    .or("true");
+
     static final List<StoreSetting> DESCRIBED =
             List.of(
                     StoreSetting.of(
@@ -14,8 +24,7 @@ final class SectionSettings {
                                     Kind.LIST,
                                     "List of ZooKeeper servers, each as host or host:port. The default port is 2181.")
                             .asRequired(),
-                    StoreSetting.of("use_ssl", Kind.FLAG, "Whether to connect with TLS.")
-                            .or("false"),
+                    USE_SSL,
                     StoreSetting.of(
                             "cacert",
                             Kind.TEXT,
@@ -30,11 +39,7 @@ final class SectionSettings {
                                     Kind.TEXT,
                                     "Password of the client private key.")
                             .asSecret(),
-                    StoreSetting.of(
-                                    "verify",
-                                    Kind.FLAG,
-                                    "Whether to verify that a server's certificate matches its host name.")
-                            .or("true"),
+                    VERIFY,
                     StoreSetting.of(
                             "set_acls",
                             Kind.MAPPING,

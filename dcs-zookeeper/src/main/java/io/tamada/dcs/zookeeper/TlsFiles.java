@@ -19,11 +19,11 @@ record TlsFiles(PemTls pem, @Nullable String keyPassword, boolean verifiesNames)
     /// @return null if the section does not enable TLS
     /// @throws IllegalArgumentException for an invalid setting
     static @Nullable TlsFiles of(StoreSection section) {
-        if (!section.flag("use_ssl", false)) {
+        if (!section.flagOf(SectionSettings.USE_SSL)) {
             return null;
         }
         Path ca = section.file("cacert");
-        boolean verify = section.flag("verify", true);
+        boolean verify = section.flagOf(SectionSettings.VERIFY);
         if (!verify && ca == null) {
             throw section.wrong(
                     "verify",

@@ -1,9 +1,13 @@
 package io.tamada.ha.model;
 
+import io.tamada.ha.settings.DynamicKeys;
+import io.tamada.ha.settings.Key;
+import io.tamada.ha.settings.PostgresKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -63,8 +67,8 @@ public record ClusterSettings(
     /// Returns `archived_timeline`, up to which an operator vouches for the backups. A number above
     /// the current timeline counts as 0, because a major upgrade begins again with timeline 1.
     public int archivedTimeline(Timeline current) {
-        long confirmed = Values.integer(document.at("archived_timeline")).orElse(0);
-        return confirmed < 0 || confirmed > current.value() ? 0 : (int) confirmed;
+        long confirmed = new Reader(document).amount(DynamicKeys.ARCHIVED_TIMELINE);
+        return confirmed > current.value() ? 0 : (int) confirmed;
     }
 
     /// Parses a configuration document. Never fails.
@@ -79,19 +83,20 @@ public record ClusterSettings(
         return new ClusterSettings(
                 document,
                 timings.timings(),
-                r.bytes("maximum_lag_on_failover", 1_048_576, 0),
-                r.bytes("maximum_lag_on_syncnode", -1, -1),
-                (int) r.number("max_timelines_history", 0, 0),
-                r.seconds(300, "primary_start_timeout", "master_start_timeout"),
-                r.seconds(0, "primary_stop_timeout", "master_stop_timeout"),
-                r.seconds(0, "primary_race_backoff"),
+                r.amount(DynamicKeys.MAXIMUM_LAG_ON_FAILOVER),
+                r.amount(DynamicKeys.MAXIMUM_LAG_ON_SYNCNODE),
+                (int) r.amount(DynamicKeys.MAX_TIMELINES_HISTORY),
+                r.seconds(DynamicKeys.PRIMARY_START_TIMEOUT, "master_start_timeout"),
+                r.seconds(DynamicKeys.PRIMARY_STOP_TIMEOUT, "master_stop_timeout"),
+                r.seconds(DynamicKeys.PRIMARY_RACE_BACKOFF),
                 standby != null ? ReplicationMode.asynchronous() : r.replication(),
                 r.failsafe(),
-                r.flag("check_timeline", false),
-                r.flag("pause", false),
+                r.flag(DynamicKeys.CHECK_TIMELINE),
+                r.flag(DynamicKeys.PAUSE),
                 standby,
-                r.seconds(1800, "member_slots_ttl"),
-                Values.bool(document.at("postgresql", "use_slots")).orElse(true),
+                r.seconds(DynamicKeys.MEMBER_SLOTS_TTL),
+                Values.bool(document.at(PostgresKeys.USE_SLOTS.path()))
+                        .orElse(PostgresKeys.USE_SLOTS.defaultValue()),
                 r.permanentSlots(),
                 r.ignoreSlots(),
                 r.problems);
@@ -105,9 +110,6 @@ public record ClusterSettings(
     }
 
     private static final class Reader {
-        /// The upper limit for counts and seconds. Larger values could overflow in nanoseconds.
-        private static final long MOST = Integer.MAX_VALUE;
-
         private final ConfigDocument document;
         private final List<String> problems = new ArrayList<>();
 
@@ -116,52 +118,63 @@ public record ClusterSettings(
         }
 
         HaTimings.Adjusted timings() {
-            TimingProfile profile = profile();
+            TimingProfile profile = constant(DynamicKeys.PROFILE, TimingProfile.class);
             return HaTimings.adjusted(
-                    number("ttl", profile.ttl(), 0),
-                    number("loop_wait", profile.loopWait(), 0),
-                    number("retry_timeout", profile.retryTimeout(), 0));
+                    timing(DynamicKeys.TTL, profile.ttl()),
+                    timing(DynamicKeys.LOOP_WAIT, profile.loopWait()),
+                    timing(DynamicKeys.RETRY_TIMEOUT, profile.retryTimeout()));
         }
 
-        private long checked(
-                String key, OptionalLong read, long fallback, long min, long max, String form) {
-            Object raw = document.at(key);
+        /// A value below the minimum is raised later.
+        private long timing(Key.Amount key, long ofProfile) {
+            return checked(key, key.name(), ofProfile, 0);
+        }
+
+        long amount(Key.Amount key) {
+            return checked(key, key.name(), key.defaultValue(), key.min());
+        }
+
+        Duration seconds(Key.Amount key) {
+            return Duration.ofSeconds(amount(key));
+        }
+
+        Duration seconds(Key.Amount key, String legacyName) {
+            String name = document.at(key.name()) != null ? key.name() : legacyName;
+            return Duration.ofSeconds(checked(key, name, key.defaultValue(), key.min()));
+        }
+
+        private long checked(Key.Amount key, String name, long fallback, long min) {
+            Object raw = document.at(name);
             if (raw == null) {
                 return fallback;
             }
-            if (read.isEmpty() || read.getAsLong() < min || read.getAsLong() > max) {
-                String range =
-                        "at least " + min + (max == Long.MAX_VALUE ? "" : " and at most " + max);
-                problems.add(
-                        "%s: %s is not %s of %s: using %s"
-                                .formatted(key, raw, form, range, fallback));
-                return fallback;
+            OptionalLong read =
+                    switch (key.unit()) {
+                        case NONE -> Values.integer(raw);
+                        case BYTES -> Values.bytes(raw);
+                        case SECONDS -> Values.seconds(raw);
+                    };
+            if (read.isPresent() && read.getAsLong() >= min && read.getAsLong() <= key.max()) {
+                return read.getAsLong();
             }
-            return read.getAsLong();
+            String form =
+                    switch (key.unit()) {
+                        case NONE -> "a number";
+                        case BYTES -> "a size";
+                        case SECONDS -> "a time in seconds";
+                    };
+            String limit = key.max() == Long.MAX_VALUE ? "" : " and at most " + key.max();
+            problems.add(
+                    "%s: %s is not %s of at least %s%s: using %s"
+                            .formatted(name, raw, form, min, limit, fallback));
+            return fallback;
         }
 
-        long number(String key, long fallback, long min) {
-            return checked(key, Values.integer(document.at(key)), fallback, min, MOST, "a number");
+        boolean flag(Key.Flag key) {
+            return flag(key.name(), key.defaultValue());
         }
 
-        long bytes(String key, long fallback, long min) {
-            return checked(
-                    key, Values.bytes(document.at(key)), fallback, min, Long.MAX_VALUE, "a size");
-        }
-
-        /// Uses the first of the names that is present.
-        Duration seconds(long fallback, String... names) {
-            for (String name : names) {
-                if (document.at(name) != null) {
-                    OptionalLong read = Values.seconds(document.at(name));
-                    return Duration.ofSeconds(
-                            checked(name, read, fallback, 0, MOST, "a time in seconds"));
-                }
-            }
-            return Duration.ofSeconds(fallback);
-        }
-
-        boolean flag(String key, boolean fallback) {
+        private boolean flag(String key, boolean fallback) {
             Object raw = document.at(key);
             if (raw == null) {
                 return fallback;
@@ -173,58 +186,58 @@ public record ClusterSettings(
                     });
         }
 
-        TimingProfile profile() {
-            Object raw = document.at("profile");
-            if (raw == null) {
-                return TimingProfile.DEFAULT;
+        private String word(Key.Choice key) {
+            return Objects.toString(document.at(key.name()), key.defaultValue());
+        }
+
+        private boolean isQuorum(Key.Choice mode) {
+            return word(mode).equalsIgnoreCase("quorum");
+        }
+
+        private boolean isOn(Key.Choice mode) {
+            return flag(mode.name(), Values.bool(mode.defaultValue()).orElseThrow());
+        }
+
+        private <E extends Enum<E>> E constant(Key.Choice key, Class<E> type) {
+            String word = word(key).toLowerCase(Locale.ROOT);
+            if (!key.words().contains(word)) {
+                problems.add(
+                        "%s: %s is not one of %s: using %s"
+                                .formatted(
+                                        key.name(),
+                                        word(key),
+                                        String.join(", ", key.words()),
+                                        key.defaultValue()));
+                word = key.defaultValue();
             }
-            return TimingProfile.named(raw.toString())
-                    .orElseGet(() -> {
-                        problems.add(
-                                "profile: "
-                                        + raw
-                                        + " is not one of default, fast, wan: using default");
-                        return TimingProfile.DEFAULT;
-                    });
+            return Enum.valueOf(type, word.toUpperCase(Locale.ROOT));
         }
 
         ReplicationMode replication() {
-            Object raw = document.at("synchronous_mode");
-            boolean quorum = raw != null && raw.toString().equalsIgnoreCase("quorum");
-            if (!quorum && !flag("synchronous_mode", false)) {
+            boolean quorum = isQuorum(DynamicKeys.SYNCHRONOUS_MODE);
+            if (!quorum && !isOn(DynamicKeys.SYNCHRONOUS_MODE)) {
                 return ReplicationMode.asynchronous();
             }
-            boolean strict = flag("synchronous_mode_strict", false);
-            int count = (int) number("synchronous_node_count", 1, 1);
+            boolean strict = flag(DynamicKeys.SYNCHRONOUS_MODE_STRICT);
+            int count = (int) amount(DynamicKeys.SYNCHRONOUS_NODE_COUNT);
             return quorum
                     ? new ReplicationMode.Quorum(count, strict)
                     : new ReplicationMode.Priority(count, strict);
         }
 
         Duration standbyTimeout() {
-            return seconds(2, "synchronous_standby_timeout");
+            return seconds(DynamicKeys.SYNCHRONOUS_STANDBY_TIMEOUT);
         }
 
         CrossSiteMode crossSite() {
-            Object raw = Objects.requireNonNullElse(document.at("synchronous_cross_site"), "any");
-            for (CrossSiteMode mode : CrossSiteMode.values()) {
-                if (mode.name().equalsIgnoreCase(raw.toString())) {
-                    return mode;
-                }
-            }
-            problems.add(
-                    "synchronous_cross_site: "
-                            + raw
-                            + " is not one of any, prefer_local, prefer_remote, local_only, remote_only, balanced: using any");
-            return CrossSiteMode.ANY;
+            return constant(DynamicKeys.SYNCHRONOUS_CROSS_SITE, CrossSiteMode.class);
         }
 
         FailsafeMode failsafe() {
-            Object raw = document.at("failsafe_mode");
-            if (raw != null && raw.toString().equalsIgnoreCase("quorum")) {
+            if (isQuorum(DynamicKeys.FAILSAFE_MODE)) {
                 return FailsafeMode.QUORUM;
             }
-            return flag("failsafe_mode", false) ? FailsafeMode.ALL : FailsafeMode.OFF;
+            return isOn(DynamicKeys.FAILSAFE_MODE) ? FailsafeMode.ALL : FailsafeMode.OFF;
         }
 
         Map<String, SlotDefinition> permanentSlots() {

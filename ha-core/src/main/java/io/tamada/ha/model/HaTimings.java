@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import io.tamada.ha.settings.DynamicKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ public record HaTimings(Duration ttl, Duration loopWait, Duration retryTimeout) 
             new HaTimings(Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(10));
 
     /// The minimum `ttl`, in seconds.
-    public static final int TTL_MIN = 3;
+    public static final int TTL_MIN = DynamicKeys.TTL_MIN;
 
     public HaTimings {
         if (loopWait.plus(retryTimeout.multipliedBy(2)).compareTo(ttl) > 0) {

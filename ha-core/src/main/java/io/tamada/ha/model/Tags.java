@@ -1,5 +1,7 @@
 package io.tamada.ha.model;
 
+import io.tamada.ha.settings.AgentKeys;
+import io.tamada.ha.settings.Key;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,38 +20,40 @@ public record Tags(Map<String, Object> all) {
     /// or less.
     public boolean noFailover() {
         return all.containsKey("nofailover")
-                ? isTrue("nofailover")
-                : priority("failover_priority") <= 0;
+                ? isTrue(AgentKeys.TAGS_NOFAILOVER)
+                : priority(AgentKeys.TAGS_FAILOVER_PRIORITY) <= 0;
     }
 
     /// Returns the priority among candidates with the same WAL position. The highest wins; 0 means
     /// never.
     public int failoverPriority() {
-        return noFailover() ? 0 : priority("failover_priority");
+        return noFailover() ? 0 : priority(AgentKeys.TAGS_FAILOVER_PRIORITY);
     }
 
     /// Whether the member must not be a synchronous standby.
     public boolean noSync() {
-        return all.containsKey("nosync") ? isTrue("nosync") : priority("sync_priority") <= 0;
+        return all.containsKey("nosync")
+                ? isTrue(AgentKeys.TAGS_NOSYNC)
+                : priority(AgentKeys.TAGS_SYNC_PRIORITY) <= 0;
     }
 
     /// Returns the priority for selection as a synchronous standby. The highest is preferred.
     public int syncPriority() {
-        return noSync() ? 0 : priority("sync_priority");
+        return noSync() ? 0 : priority(AgentKeys.TAGS_SYNC_PRIORITY);
     }
 
     public boolean noLoadBalance() {
-        return isTrue("noloadbalance");
+        return isTrue(AgentKeys.TAGS_NOLOADBALANCE);
     }
 
     /// Whether the member is a preferred source of base backups.
     public boolean cloneFrom() {
-        return isTrue("clonefrom");
+        return isTrue(AgentKeys.TAGS_CLONEFROM);
     }
 
     /// Whether the member uses only the archive. It does not stream and has no slot on any member.
     public boolean noStream() {
-        return isTrue("nostream");
+        return isTrue(AgentKeys.TAGS_NOSTREAM);
     }
 
     /// Returns the member to stream from instead of the leader; null if not set.
@@ -88,7 +92,11 @@ public record Tags(Map<String, Object> all) {
         return Values.bool(all.get(name)).orElse(false);
     }
 
-    private int priority(String name) {
-        return all.containsKey(name) ? (int) Values.integer(all.get(name)).orElse(1) : 1;
+    private boolean isTrue(Key.Flag tag) {
+        return Values.bool(all.get(tag.leaf())).orElse(tag.defaultValue());
+    }
+
+    private int priority(Key.Amount tag) {
+        return (int) Values.integer(all.get(tag.leaf())).orElse(tag.defaultValue());
     }
 }

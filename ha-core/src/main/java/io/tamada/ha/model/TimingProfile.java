@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import io.tamada.ha.settings.DynamicKeys;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -7,7 +8,10 @@ import java.util.stream.Stream;
 /// A named set of defaults for `ttl`, `loop_wait` and `retry_timeout`.
 public enum TimingProfile {
     /// Patroni's defaults.
-    DEFAULT(30, 10, 10),
+    DEFAULT(
+            (int) DynamicKeys.TTL.defaultValue(),
+            (int) DynamicKeys.LOOP_WAIT.defaultValue(),
+            (int) DynamicKeys.RETRY_TIMEOUT.defaultValue()),
     /// For members and a DCS in one data center, with millisecond latency.
     FAST(5, 1, 2),
     /// For distant members. A response can take seconds without demoting the primary.

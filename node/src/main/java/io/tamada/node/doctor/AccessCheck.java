@@ -1,7 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.hba.HbaRules;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,13 +68,13 @@ final class AccessCheck implements Check {
                                         "any client that reaches the port can connect without a password",
                                         "restrict the entry to the network of the members, and use the method scram-sha-256")));
         Server own = ServerCheck.own(context);
-        if (own != null && !Values.bool(context.postgresql().at("use_unix_socket")).orElse(false)) {
+        if (own != null && !context.isOn(PostgresKeys.USE_UNIX_SOCKET)) {
             String host = own.host().equals("localhost") ? "127.0.0.1" : own.host();
             connection(context, source, rules, host, "superuser", Purpose.MANAGE, found);
         }
         for (String host : hosts(context)) {
             connection(context, source, rules, host, "replication", Purpose.STREAM, found);
-            if (Values.bool(context.postgresql().at("use_pg_rewind")).orElse(false)) {
+            if (context.isOn(PostgresKeys.USE_PG_REWIND)) {
                 String role =
                         context.text("postgresql", "authentication", "rewind", "username") == null
                                 ? "superuser"

@@ -4,7 +4,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.SystemId;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.process.CommandResult;
@@ -154,9 +154,7 @@ final class DataDirectoryCheck implements Check {
         identity(context, values.get("Database system identifier"), found);
         boolean hints = "on".equals(values.get("wal_log_hints setting"));
         boolean checksums = !"0".equals(values.getOrDefault("Data page checksum version", "0"));
-        if (Values.bool(context.postgresql().at("use_pg_rewind")).orElse(false)
-                && !hints
-                && !checksums) {
+        if (context.isOn(PostgresKeys.USE_PG_REWIND) && !hints && !checksums) {
             found.add(
                     Diagnosis.warning(
                             "rewind",

@@ -6,7 +6,9 @@ import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Values;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.settings.Key;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.PostgresSettings;
 import java.nio.file.Path;
@@ -130,5 +132,10 @@ public record DiagnosticContext(
     /// Whether the members run the DCS themselves, so that it is unreachable until they start.
     boolean storeIsEmbedded() {
         return local.document().at(local.storeSection(), "self_addr") != null;
+    }
+
+    /// Returns a setting of the `postgresql` section.
+    boolean isOn(Key.Flag key) {
+        return Values.bool(postgresql().at(key.leaf())).orElse(key.defaultValue());
     }
 }

@@ -2,6 +2,7 @@ package io.tamada.node.doctor;
 
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.AgentKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ final class FencingCheck implements Check {
 
     private static final Set<String> OFF = Set.of("off", "false", "disable", "disabled");
     private static final Set<String> REQUIRED = Set.of("required", "require");
-    private static final long MARGIN_SECONDS = 5;
 
     @Override
     public List<Diagnosis> examine(DiagnosticContext context) {
@@ -24,7 +24,9 @@ final class FencingCheck implements Check {
         guard(context, found);
         String mode = word(context.text("watchdog", "mode"));
         String device =
-                Objects.requireNonNullElse(context.text("watchdog", "device"), "/dev/watchdog");
+                Objects.requireNonNullElse(
+                        context.text("watchdog", "device"),
+                        AgentKeys.WATCHDOG_DEVICE.defaultValue());
         if (OFF.contains(word(context.text("lease_guard")))
                 && (OFF.contains(mode) || !Files.isWritable(Path.of(device)))) {
             found.add(
@@ -69,7 +71,7 @@ final class FencingCheck implements Check {
 
     private static void device(DiagnosticContext context, boolean required, List<Diagnosis> found) {
         String given = context.text("watchdog", "device");
-        Path device = Path.of(given == null ? "/dev/watchdog" : given);
+        Path device = Path.of(given == null ? AgentKeys.WATCHDOG_DEVICE.defaultValue() : given);
         boolean there = Files.exists(device);
         if (there ? Files.isWritable(device) : !required && given == null) {
             return;
@@ -104,7 +106,8 @@ final class FencingCheck implements Check {
         HaTimings timings = context.cluster().timings();
         long ttl = timings.ttl().toSeconds();
         long margin =
-                Values.integer(context.text("watchdog", "safety_margin")).orElse(MARGIN_SECONDS);
+                Values.integer(context.text("watchdog", "safety_margin"))
+                        .orElse(AgentKeys.WATCHDOG_SAFETY_MARGIN.defaultValue());
         long timeout = margin == -1 ? ttl / 2 : ttl - margin;
         if (timeout < timings.loopWait().toSeconds()) {
             found.add(

@@ -1,7 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.ha.limits.PostgresVersions;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.PostgresKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class ProgramsCheck implements Check {
         for (String name : List.of("pg_ctl", "initdb", "pg_controldata", "pg_basebackup")) {
             same(programs, name, server, version.getAsInt(), found);
         }
-        if (Values.bool(context.postgresql().at("use_pg_rewind")).orElse(false)) {
+        if (context.isOn(PostgresKeys.USE_PG_REWIND)) {
             if (programs.find("pg_rewind") == null) {
                 found.add(
                         Diagnosis.problem(

@@ -3,6 +3,7 @@ package io.tamada.node.doctor;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.PostgresKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -67,7 +68,7 @@ final class ReplicationCheck implements Check {
 
     /// Warns if `pg_rewind` could never run on a new cluster.
     private static void rewind(DiagnosticContext context, List<Diagnosis> found) {
-        boolean wanted = Values.bool(context.postgresql().at("use_pg_rewind")).orElse(false);
+        boolean wanted = context.isOn(PostgresKeys.USE_PG_REWIND);
         Object hints = context.dynamic().at("postgresql", "parameters", "wal_log_hints");
         boolean off = hints != null && !Values.bool(hints).orElse(true);
         boolean checksums =

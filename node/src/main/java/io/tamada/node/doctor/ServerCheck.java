@@ -4,6 +4,7 @@ import io.tamada.configuration.HostPort;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.PostgresKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -70,7 +71,7 @@ final class ServerCheck implements Check {
 
     /// The running server's socket if the agent uses it, else `own`.
     private static Server forSuperuser(DiagnosticContext context, Server own) {
-        if (!Values.bool(context.postgresql().at("use_unix_socket")).orElse(false)) {
+        if (!context.isOn(PostgresKeys.USE_UNIX_SOCKET)) {
             return own;
         }
         try {
@@ -219,7 +220,7 @@ final class ServerCheck implements Check {
     private static void rewindable(
             DiagnosticContext context, Statement statement, List<Diagnosis> found)
             throws SQLException {
-        boolean wanted = Values.bool(context.postgresql().at("use_pg_rewind")).orElse(false);
+        boolean wanted = context.isOn(PostgresKeys.USE_PG_REWIND);
         if (wanted && "off".equals(one(statement, "SHOW full_page_writes"))) {
             found.add(
                     Diagnosis.warning(

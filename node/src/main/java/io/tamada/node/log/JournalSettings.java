@@ -2,6 +2,8 @@ package io.tamada.node.log;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.AgentKeys;
+import io.tamada.ha.settings.Key;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -25,23 +27,25 @@ public record JournalSettings(
         if (directory.isBlank()) {
             directory = text(document.section("log"));
         }
+        Key.Amount files = AgentKeys.JOURNAL_FILE_NUM;
+        Key.Amount size = AgentKeys.JOURNAL_FILE_SIZE;
+        Key.Flag observations = AgentKeys.JOURNAL_OBSERVATIONS;
+        long mode = Values.integer(journal.at("mode")).orElse(-1);
+        long fileNum = Values.integer(journal.at(files.leaf())).orElse(files.defaultValue());
         return new JournalSettings(
                 directory.isBlank()
                         ? null
                         : Path.of(
                                 directory, member.replaceAll("[^A-Za-z0-9_.-]", "_") + ".journal"),
-                (int) number(journal, "mode", -1, 0, 511),
-                (int) number(journal, "file_num", 4, 1, 10_000),
-                Math.max(10_000, Values.bytes(journal.at("file_size")).orElse(25_000_000)),
-                Values.bool(journal.at("observations")).orElse(false));
+                mode < 0 || mode > 511 ? -1 : (int) mode,
+                (int) (files.allows(fileNum) ? fileNum : files.defaultValue()),
+                Math.max(
+                        size.min(),
+                        Values.bytes(journal.at(size.leaf())).orElse(size.defaultValue())),
+                Values.bool(journal.at(observations.leaf())).orElse(observations.defaultValue()));
     }
 
     private static String text(ConfigDocument section) {
         return section.at("dir") instanceof String directory ? directory : "";
-    }
-
-    private static long number(ConfigDocument from, String key, long fallback, long min, long max) {
-        long value = Values.integer(from.at(key)).orElse(fallback);
-        return value < min || value > max ? fallback : value;
     }
 }

@@ -3,6 +3,8 @@ package io.tamada.node.pooler;
 import io.tamada.configuration.HostPort;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.AgentKeys;
+import io.tamada.ha.settings.Key;
 import io.tamada.pg.Secret;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,13 +64,24 @@ public record PoolerSettings(
         Object file = section.at("include_file");
         return new PoolerSettings(
                 instances,
-                Objects.toString(section.at("authentication", "username"), "pgbouncer"),
+                Objects.toString(
+                        section.at("authentication", "username"),
+                        AgentKeys.PGBOUNCER_AUTHENTICATION_USERNAME.defaultValue()),
                 Secret.of(Objects.toString(section.at("authentication", "password"), "")),
                 file == null ? null : Path.of(file.toString()).toAbsolutePath(),
                 databases.isEmpty() ? Map.of("*", "") : databases,
-                Duration.ofSeconds(Values.seconds(section.at("pause_timeout")).orElse(10)),
-                "force".equalsIgnoreCase(String.valueOf(section.at("on_pause_timeout"))),
-                Duration.ofSeconds(Values.seconds(section.at("resume_timeout")).orElse(60)));
+                seconds(section, AgentKeys.PGBOUNCER_PAUSE_TIMEOUT),
+                "force"
+                        .equalsIgnoreCase(
+                                Objects.toString(
+                                        section.at("on_pause_timeout"),
+                                        AgentKeys.PGBOUNCER_ON_PAUSE_TIMEOUT.defaultValue())),
+                seconds(section, AgentKeys.PGBOUNCER_RESUME_TIMEOUT));
+    }
+
+    private static Duration seconds(ConfigDocument section, Key.Amount key) {
+        return Duration.ofSeconds(
+                Values.seconds(section.at(key.leaf())).orElse(key.defaultValue()));
     }
 
     private static HostPort address(String text) {

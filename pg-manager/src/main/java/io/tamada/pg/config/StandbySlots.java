@@ -4,6 +4,8 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.DynamicKeys;
+import io.tamada.ha.settings.Key;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.sql.PgVersion;
 import java.util.Map;
@@ -24,7 +26,8 @@ public final class StandbySlots {
     /// Returns the parameters with the derived value if the agent manages it, otherwise unchanged.
     public static Parameters managed(
             Parameters parameters, ClusterSettings cluster, PgVersion version) {
-        if (!Values.bool(cluster.document().at("manage_synchronized_standby_slots")).orElse(false)
+        Key.Flag managed = DynamicKeys.MANAGE_SYNCHRONIZED_STANDBY_SLOTS;
+        if (!Values.bool(cluster.document().at(managed.path())).orElse(managed.defaultValue())
                 || !cluster.replication().isSynchronous()
                 || !cluster.useSlots()
                 || !version.atLeast(170_000)) {

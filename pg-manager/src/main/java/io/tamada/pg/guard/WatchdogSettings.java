@@ -2,6 +2,7 @@ package io.tamada.pg.guard;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.AgentKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -36,12 +37,14 @@ public record WatchdogSettings(Mode mode, Driver driver, Path device, long safet
         return new WatchdogSettings(
                 mode(section.at("mode")),
                 driver(section.at("driver")),
-                Path.of(text(section.at("device"), "/dev/watchdog")),
-                Values.integer(section.at("safety_margin")).orElse(5));
+                Path.of(text(section.at("device"), AgentKeys.WATCHDOG_DEVICE.defaultValue())),
+                Values.integer(section.at("safety_margin"))
+                        .orElse(AgentKeys.WATCHDOG_SAFETY_MARGIN.defaultValue()));
     }
 
     private static Mode mode(@Nullable Object value) {
-        return switch (text(value, "automatic").toLowerCase(Locale.ROOT)) {
+        return switch (text(value, AgentKeys.WATCHDOG_MODE.defaultValue())
+                .toLowerCase(Locale.ROOT)) {
             case "required", "require" -> Mode.REQUIRED;
             case "automatic", "auto", "on", "true" -> Mode.AUTOMATIC;
             default -> Mode.OFF;
@@ -49,7 +52,7 @@ public record WatchdogSettings(Mode mode, Driver driver, Path device, long safet
     }
 
     private static Driver driver(@Nullable Object value) {
-        String name = text(value, "default");
+        String name = text(value, AgentKeys.WATCHDOG_DRIVER.defaultValue());
         return switch (name) {
             case "default" -> Driver.LINUX;
             case "testing" -> Driver.TESTING;

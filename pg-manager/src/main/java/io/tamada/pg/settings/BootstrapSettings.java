@@ -1,5 +1,6 @@
 package io.tamada.pg.settings;
 
+import io.tamada.ha.settings.AgentKeys;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ public record BootstrapSettings(
     }
 
     private static @Nullable Custom custom(SettingsTree tree) {
-        String method = tree.text("method", "initdb");
+        String method = tree.text(AgentKeys.BOOTSTRAP_METHOD);
         if (method.equals("initdb") || !tree.has(method)) {
             return null;
         }

@@ -2,6 +2,7 @@ package io.tamada.pg.settings;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.ControlledParameter;
 import io.tamada.pg.Credentials;
 import io.tamada.pg.Secret;
@@ -97,7 +98,7 @@ public final class ServerSettings {
         dataDir = Path.of(data).toAbsolutePath().normalize();
         configDir =
                 Path.of(tree.text("config_dir", dataDir.toString())).toAbsolutePath().normalize();
-        configBaseName = tree.text("config_base_name", "postgresql");
+        configBaseName = tree.text(PostgresKeys.CONFIG_BASE_NAME);
         String bin = tree.text("bin_dir");
         binDir = bin == null || bin.isBlank() ? null : Path.of(bin);
         binNames = tree.texts("bin_name");
@@ -117,9 +118,9 @@ public final class ServerSettings {
         String proxy = tree.text("proxy_address");
         proxyAddress =
                 proxy == null ? null : ServerAddress.parse("postgresql.proxy_address", proxy);
-        useUnixSocket = tree.flag("use_unix_socket", false);
-        useUnixSocketRepl = tree.flag("use_unix_socket_repl", false);
-        database = tree.text("database", "postgres");
+        useUnixSocket = tree.flag(PostgresKeys.USE_UNIX_SOCKET);
+        useUnixSocketRepl = tree.flag(PostgresKeys.USE_UNIX_SOCKET_REPL);
+        database = tree.text(PostgresKeys.DATABASE);
         SettingsTree authentication = tree.section("authentication");
         superuser = credentials(authentication.section("superuser"));
         replication = credentials(authentication.section("replication"));
@@ -137,7 +138,11 @@ public final class ServerSettings {
                         : "create_replica_method";
         namedMethods = new LinkedHashMap<>();
         replicaMethods =
-                tree.words(methodsKey, List.of(ReplicaMethod.BASEBACKUP)).stream()
+                tree
+                        .words(
+                                methodsKey,
+                                List.of(PostgresKeys.CREATE_REPLICA_METHODS.defaultValue()))
+                        .stream()
                         .map(method -> ReplicaMethod.of(method, tree))
                         .toList();
         tree.entries()
@@ -147,13 +152,13 @@ public final class ServerSettings {
                         namedMethods.put(key, ReplicaMethod.of(key, tree));
                     }
                 });
-        useRewind = tree.flag("use_pg_rewind", false);
+        useRewind = tree.flag(PostgresKeys.USE_PG_REWIND);
         rewindOptions = tree.options("rewind");
-        removeDataOnRewindFailure = tree.flag("remove_data_directory_on_rewind_failure", false);
+        removeDataOnRewindFailure = tree.flag(PostgresKeys.REMOVE_DATA_DIRECTORY_ON_REWIND_FAILURE);
         removeDataOnDivergedTimelines =
-                tree.flag("remove_data_directory_on_diverged_timelines", false);
-        removeDataOnMissingWal = tree.flag("remove_data_directory_on_missing_wal", false);
-        trialStart = tree.flag("trial_start", true);
+                tree.flag(PostgresKeys.REMOVE_DATA_DIRECTORY_ON_DIVERGED_TIMELINES);
+        removeDataOnMissingWal = tree.flag(PostgresKeys.REMOVE_DATA_DIRECTORY_ON_MISSING_WAL);
+        trialStart = tree.flag(PostgresKeys.TRIAL_START);
         String keep = tree.text("keep_diverged_wal");
         keepDivergedWal = keep == null || keep.isBlank() ? null : Path.of(keep);
         if (keepDivergedWal != null
@@ -165,7 +170,7 @@ public final class ServerSettings {
         callbacks.keySet().forEach(event -> tree.section("callbacks").command(event));
         prePromote = tree.command("pre_promote");
         beforeStop = tree.command("before_stop");
-        startTimeout = Duration.ofSeconds(tree.integer("pg_ctl_timeout", 60, 1, 86_400));
+        startTimeout = Duration.ofSeconds(tree.integer(PostgresKeys.PG_CTL_TIMEOUT));
         krbsrvname = tree.text("krbsrvname");
         this.bootstrap = BootstrapSettings.of(new SettingsTree("bootstrap", givenBootstrap));
     }

@@ -2,6 +2,7 @@ package io.tamada.pg.settings;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,14 +68,22 @@ public final class SettingsTree {
                 : Values.bool(value).orElseThrow(() -> wrong(key, value, "true or false"));
     }
 
-    public long integer(String key, long fallback, long min, long max) {
-        Object value = document.at(key);
+    public boolean flag(Key.Flag key) {
+        return flag(key.leaf(), key.defaultValue());
+    }
+
+    public String text(Key.Text key) {
+        return text(key.leaf(), key.defaultValue());
+    }
+
+    public long integer(Key.Amount key) {
+        Object value = document.at(key.leaf());
         if (value == null) {
-            return fallback;
+            return key.defaultValue();
         }
         OptionalLong number = Values.seconds(value);
-        if (number.isEmpty() || number.getAsLong() < min || number.getAsLong() > max) {
-            throw wrong(key, value, "a number from " + min + " to " + max);
+        if (number.isEmpty() || !key.allows(number.getAsLong())) {
+            throw wrong(key.leaf(), value, "a number from " + key.min() + " to " + key.max());
         }
         return number.getAsLong();
     }
