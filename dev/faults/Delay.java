@@ -1,5 +1,6 @@
 package demo;
 
+import io.tamada.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,12 +30,12 @@ final class Delay implements AutoCloseable {
         String far = link + "b";
         String own = link + "c";
         List<String> ip = List.of("ip");
-        Commands.run(ip, "tuntap", "add", near, "mode", "tap");
-        Commands.run(ip, "tuntap", "add", far, "mode", "tap");
-        Commands.run(ip, "link", "add", own, "up", "type", "bridge");
-        Commands.run(ip, "link", "set", near, "up", "master", own);
-        Commands.run(ip, "link", "set", far, "up", "master", bridge);
-        Commands.run(ip, "link", "set", link, "master", own);
+        Shell.PLAIN.run(ip, "tuntap", "add", near, "mode", "tap");
+        Shell.PLAIN.run(ip, "tuntap", "add", far, "mode", "tap");
+        Shell.PLAIN.run(ip, "link", "add", own, "up", "type", "bridge");
+        Shell.PLAIN.run(ip, "link", "set", near, "up", "master", own);
+        Shell.PLAIN.run(ip, "link", "set", far, "up", "master", bridge);
+        Shell.PLAIN.run(ip, "link", "set", link, "master", own);
         Path hub = folder.resolve(link + ".hub");
         start("vde_switch", "--hub", "--tap", near, "--sock", hub.toString());
         if (!Wait.until(START_MAX, () -> Files.exists(hub.resolve("ctl")))) {

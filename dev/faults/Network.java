@@ -1,4 +1,5 @@
 package demo;
+import io.tamada.harness.Shell;
 
 import io.tamada.harness.Host;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class Network implements AutoCloseable {
 
     /// The processes in the namespace of this host; none without namespaces.
     List<ProcessHandle> processes(int index) throws IOException, InterruptedException {
-        String pids = divided ? Commands.run(List.of("ip", "netns", "pids"), space(index)) : "";
+        String pids = divided ? Shell.PLAIN.run("ip", "netns", "pids", space(index)) : "";
         return pids.lines().flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream()).toList();
     }
 
@@ -101,7 +102,7 @@ final class Network implements AutoCloseable {
     }
 
     private static void run(String... command) throws IOException, InterruptedException {
-        Commands.run(List.of(command));
+        Shell.PLAIN.run(List.of(command));
     }
 
     @Override

@@ -3,7 +3,7 @@ package demo;
 import io.tamada.ha.model.Errors;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.JsonTree;
-import io.tamada.harness.Software;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,7 +46,7 @@ final class Operator {
         return command(verb, arguments).code() == 0;
     }
 
-    Software.Result command(String verb, Object... arguments)
+    Shell.Result command(String verb, Object... arguments)
             throws IOException, InterruptedException {
         List<String> words =
                 Stream.concat(
@@ -54,7 +54,7 @@ final class Operator {
                                 Stream.of(arguments).map(String::valueOf))
                         .toList();
         round.say("tamadactl " + String.join(" ", words));
-        Software.Result result = round.arena().cluster().control("", words.toArray(String[]::new));
+        Shell.Result result = round.arena().cluster().control("", words.toArray(String[]::new));
         List<String> lines =
                 (result.out() + result.err())
                         .lines()

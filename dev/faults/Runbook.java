@@ -47,6 +47,7 @@ record Runbook(Round round) {
                     when(
                             named.contains("--finish"),
                             () -> operator.run("upgrade", "--finish", "--force"));
+            case "archiving_failed" -> when(postUpgradeFailed(), this::repeatPostUpgrade);
             case "upgrade_stalled" -> when(named.contains("--status"), this::followUpgradeStatus);
             default ->
                     ARCHIVED.matcher(named)
@@ -90,6 +91,14 @@ record Runbook(Round round) {
         } catch (SQLException e) {
             return Integer.MAX_VALUE;
         }
+    }
+
+    private boolean postUpgradeFailed() {
+        return !round.arena().logs().since(round.begunNanos(), "post_upgrade failed").isEmpty();
+    }
+
+    private void repeatPostUpgrade() throws IOException, InterruptedException {
+        round.arena().repository().run(round.arena().primary().member(), "stanza-upgrade");
     }
 
     private void followUpgradeStatus() throws IOException, InterruptedException {

@@ -30,8 +30,8 @@ record Strike(Round round, Plan.Aim aim, Machine victim, Machine other, Random r
     }
 
     void freeze(List<ProcessHandle> processes) throws IOException, InterruptedException {
-        Commands.signal("STOP", processes);
+        Signals.send("STOP", processes);
         hold();
-        Commands.signal("CONT", processes);
+        Signals.send("CONT", processes);
     }
 }

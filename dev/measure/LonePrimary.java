@@ -94,7 +94,7 @@ final class LonePrimary implements AutoCloseable {
     void freezeAgent() throws IOException, InterruptedException {
         Stream<ProcessHandle> started = member.agent().stream();
         List<ProcessHandle> server = member.serverProcesses();
-        Commands.signal(
+        Signals.send(
                 "STOP",
                 (watched ? started.flatMap(ProcessHandle::children) : started)
                         .filter(process -> !server.contains(process))

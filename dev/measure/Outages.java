@@ -66,9 +66,9 @@ final class Outages implements AutoCloseable {
         String pid = settle(cluster, 1).getFirst().query("SELECT pid FROM pg_stat_wal_receiver");
         List<ProcessHandle> receiver = List.of(ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
         from = System.nanoTime();
-        Commands.signal("STOP", receiver);
+        Signals.send("STOP", receiver);
         measure(Measure.STANDBY_STALLED, from, Duration.ZERO);
-        Commands.signal("CONT", receiver);
+        Signals.send("CONT", receiver);
 
         settle(cluster, 1);
         Member primary = cluster.awaitPrimary();
@@ -190,7 +190,7 @@ final class Outages implements AutoCloseable {
             throws IOException, InterruptedException {
         List<ProcessHandle> processes = member.processes();
         long from = System.nanoTime();
-        Commands.signal("STOP", processes);
+        Signals.send("STOP", processes);
         servers.forEach(server -> server.freeze(true));
         measure(measure, from, watched);
         member.killHost();

@@ -6,11 +6,11 @@ import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Member;
+import io.tamada.harness.Shell;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
 /// own, because twelve copies of the large data do not fit on one host.
 @NullMarked
 final class Scale {
-    private static final Duration PATIENCE = Duration.ofMinutes(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(30);
     private static final List<String> PATHS =
             List.of(
                     "/patroni",
@@ -95,7 +95,7 @@ final class Scale {
             Path folder =
                     Files.createDirectory(Path.of(arguments[0], "scale-" + SIZES.indexOf(size)));
             scale.measure(size, folder);
-            output("rm", "-rf", folder.toString());
+            Shell.PLAIN.run("rm", "-rf", folder.toString());
         }
 
         System.out.println(
@@ -111,7 +111,7 @@ final class Scale {
 
     private void measure(Size size, Path folder) throws Exception {
         Path script = Files.writeString(folder.resolve("bootstrap"), bootstrap(size));
-        output("chmod", "+x", script.toString());
+        Shell.PLAIN.run("chmod", "+x", script.toString());
         try (Cluster cluster =
                 new ClusterBuilder(folder, software, programs)
                         .members(size.members())
@@ -150,7 +150,7 @@ final class Scale {
         for (Member member : cluster.members()) {
             Eventually.await(
                     member + " has the slots",
-                    PATIENCE,
+                    TIMEOUT,
                     () ->
                             member.query(
                                             "SELECT count(*) FROM pg_replication_slots WHERE slot_type = 'logical'")
@@ -188,7 +188,7 @@ final class Scale {
                 () -> {
                     standby.rest().post("/reinitialize", Map.of("force", true));
                     Eventually.await(
-                            "it is rebuilt", PATIENCE, () -> !standby.startTime().equals(before));
+                            "it is rebuilt", TIMEOUT, () -> !standby.startTime().equals(before));
                     awaitHealthy(cluster);
                 });
         timed("`tamadactl doctor`", () -> cluster.control("", "doctor"));
@@ -212,7 +212,7 @@ final class Scale {
     }
 
     private static void awaitHealthy(Cluster cluster) {
-        Eventually.await("the cluster is healthy", PATIENCE, cluster::isHealthy);
+        Eventually.await("the cluster is healthy", TIMEOUT, cluster::isHealthy);
     }
 
     private void gap(String name, AcknowledgedWrites writer, Step step) throws Exception {
@@ -236,20 +236,12 @@ final class Scale {
     /// The histogram follows a full collection, and its last word is the sum of all bytes.
     private static long liveHeap(Member member) throws IOException, InterruptedException {
         String histogram =
-                output(
+                Shell.PLAIN
+                        .run(
                                 Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
                                 Long.toString(member.agent().orElseThrow().pid()),
                                 "GC.class_histogram")
                         .strip();
         return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
-    }
-
-    private static String output(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException(command[0] + " failed: " + output);
-        }
-        return output;
     }
 }

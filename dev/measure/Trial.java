@@ -366,10 +366,10 @@ final class Trial implements AutoCloseable {
             throws IOException, InterruptedException, SQLException {
         return gap(
                 measure,
-                () -> Commands.signal("STOP", processes),
+                () -> Signals.send("STOP", processes),
                 () -> {
                     Thread.sleep(FROZEN_ON);
-                    Commands.signal("CONT", processes);
+                    Signals.send("CONT", processes);
                 });
     }
 
@@ -381,9 +381,9 @@ final class Trial implements AutoCloseable {
         Thread.sleep(Duration.ofSeconds(3L * contender.timings().loopWait()));
         List<ProcessHandle> store = server.flatMap(EtcdStore::process).stream().toList();
         long from = System.nanoTime();
-        Commands.signal("STOP", store);
+        Signals.send("STOP", store);
         Thread.sleep(STORE_GONE);
-        Commands.signal("CONT", store);
+        Signals.send("CONT", store);
         // The measurement includes the time to reacquire the lease.
         long back =
                 System.nanoTime()

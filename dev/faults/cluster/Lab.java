@@ -2,6 +2,7 @@ package demo;
 
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Host;
+import io.tamada.harness.Shell;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
 import io.tamada.testkit.Certificates;
@@ -40,7 +41,7 @@ final class Lab implements AutoCloseable {
         for (int i = 0; i < SIZE; i++) {
             List<String> enter = new ArrayList<>();
             if (flags.has("divided")) {
-                Commands.run(List.of("mkdir", "--mode=1777"), memory(i));
+                Shell.PLAIN.run("mkdir", "--mode=1777", memory(i));
                 enter.addAll(
                         List.of(
                                 "sh",
@@ -51,7 +52,7 @@ final class Lab implements AutoCloseable {
             enter.addAll(asUser());
             enter.addAll(clocks.enter(i));
             hosts.add(network.host(i, enter));
-            Commands.run(
+            Shell.PLAIN.run(
                     List.of("chmod", "600"),
                     authority.sign("host" + i, hosts.get(i).address()).key());
         }
@@ -94,7 +95,7 @@ final class Lab implements AutoCloseable {
     /// Gives files to the members' user.
     void handOver(Path folder) throws IOException, InterruptedException {
         if (flags.value("owner").isPresent()) {
-            Commands.run(List.of("chown", "-R"), flags.value("owner").get() + ":", folder);
+            Shell.PLAIN.run("chown", "-R", flags.value("owner").get() + ":", folder);
         }
     }
 

@@ -3,6 +3,7 @@ package demo;
 import io.tamada.harness.Daemon;
 import io.tamada.harness.Member;
 import io.tamada.harness.PgBouncer;
+import io.tamada.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,8 +127,8 @@ final class Machine {
     /// Kills all processes. It does not wait for them, as they cannot exit while the disk is
     /// frozen.
     synchronized Hold kill() throws IOException, InterruptedException {
-        Commands.signal("STOP", processes());
-        Commands.signal("KILL", processes());
+        Signals.send("STOP", processes());
+        Signals.send("KILL", processes());
         return hold(hostHolds);
     }
 
@@ -154,11 +155,11 @@ final class Machine {
         if (lab.has(Fault.Means.DISKS)) {
             loopDisk("format");
         } else if (lab.has(Fault.Means.DIVISION)) {
-            Commands.run(
+            Shell.PLAIN.run(
                     List.of("mount", "-t", "tmpfs", "-o", "size=700m,mode=755", "tmpfs"), disk());
         }
         lab.handOver(disk());
-        Commands.run(List.of("sync", "--file-system"), disk());
+        Shell.PLAIN.run("sync", "--file-system", disk());
     }
 
     void discardDisk() throws IOException, InterruptedException {
@@ -172,7 +173,7 @@ final class Machine {
 
     /// Runs an action of `dev/disk`.
     void loopDisk(String action) throws IOException, InterruptedException {
-        Commands.run(
+        Shell.PLAIN.run(
                 List.of(),
                 lab.path("disk-tool"),
                 action,
@@ -182,7 +183,7 @@ final class Machine {
     }
 
     private static void empty(Path folder) throws IOException, InterruptedException {
-        Commands.run(List.of("find"), folder, "-mindepth", 1, "-delete");
+        Shell.PLAIN.run("find", folder, "-mindepth", 1, "-delete");
     }
 
     @Override

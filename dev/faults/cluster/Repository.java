@@ -7,6 +7,7 @@ import io.tamada.harness.Daemon;
 import io.tamada.harness.JsonTree;
 import io.tamada.harness.Member;
 import io.tamada.harness.PrivateFiles;
+import io.tamada.harness.Shell;
 import io.tamada.harness.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ final class Repository {
                         lab.path("pgbackrest").toString(),
                         "--stanza=demo",
                         "--config=" + configuration(member)));
-        return Commands.run(prefix, arguments);
+        return Shell.PLAIN.run(prefix, List.of(arguments));
     }
 
     void backUp(Member primary) throws IOException, InterruptedException {
@@ -117,7 +118,7 @@ final class Repository {
     }
 
     void setReachable(boolean reachable) throws IOException, InterruptedException {
-        Commands.run(List.of("chmod"), reachable ? "755" : "0", files());
+        Shell.PLAIN.run("chmod", reachable ? "755" : "0", files());
     }
 
     /// Restores the latest backup with all archived WAL, and returns the IDs of its rows.
@@ -126,7 +127,7 @@ final class Repository {
     Set<Long> restore(Member like, Path programs)
             throws IOException, InterruptedException, SQLException {
         Path drill = folder.resolve("drill");
-        Commands.run(List.of("rm", "-rf"), drill);
+        Shell.PLAIN.run("rm", "-rf", drill);
         run(like, "--pg1-path=" + drill, "--archive-mode=off", "--set=" + latestBackup, "restore");
         Daemon server = new Daemon(folder, "drill");
         List<String> command = new ArrayList<>(lab.asUser());
@@ -159,7 +160,7 @@ final class Repository {
                 return ChaosWriter.stored(connection);
             }
         } finally {
-            Commands.signal("QUIT", server.process().stream().toList());
+            Signals.send("QUIT", server.process().stream().toList());
             Wait.until(Cluster.TIMEOUT, () -> server.process().isEmpty());
         }
     }

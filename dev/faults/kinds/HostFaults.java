@@ -1,6 +1,7 @@
 package demo;
 
 import io.tamada.harness.Cluster;
+import io.tamada.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ final class HostFaults {
     private static void fillDisk(Strike strike) throws IOException, InterruptedException {
         Path ballast = strike.victim().disk().resolve("ballast");
         synchronized (strike.victim()) {
-            Commands.run(
+            Shell.PLAIN.run(
                     List.of(
                             "sh",
                             "-c",
@@ -93,7 +94,7 @@ final class HostFaults {
         strike.hold();
         synchronized (strike.victim()) {
             Files.deleteIfExists(ballast);
-            Commands.run(List.of("sync"), strike.victim().disk());
+            Shell.PLAIN.run("sync", strike.victim().disk());
         }
     }
 

@@ -35,7 +35,7 @@ final class ProcessFaults {
                     Fault.of(
                             "PostgreSQL frozen",
                             s -> s.freeze(s.victim().member().serverProcesses())),
-                    Fault.of("a backend killed", s -> Commands.signal("KILL", backend(s))),
+                    Fault.of("a backend killed", s -> Signals.send("KILL", backend(s))),
                     Fault.of("a backend frozen", s -> s.freeze(backend(s))),
                     Fault.of("standby stalled", ProcessFaults::stall));
 
@@ -44,13 +44,13 @@ final class ProcessFaults {
     private static void crashTwice(Strike strike) throws IOException, InterruptedException {
         Member member = strike.victim().member();
         long since = System.nanoTime();
-        Commands.signal("KILL", member.serverProcesses());
+        Signals.send("KILL", member.serverProcesses());
         while (Wait.since(since).compareTo(RESTART_MAX) < 0
                 && !strike.arena().logs().has(strike.victim(), since, Logs.STARTING)) {
             Thread.sleep(5);
         }
         member.killPostmaster();
-        Commands.signal("KILL", member.serverProcesses());
+        Signals.send("KILL", member.serverProcesses());
     }
 
     private static List<ProcessHandle> backend(Strike strike) {

@@ -1,5 +1,6 @@
 package demo;
 
+import io.tamada.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,9 +33,9 @@ final class ServiceFaults {
             throws IOException, InterruptedException {
         EtcdStore etcd = strike.arena().etcd();
         List<ProcessHandle> stopping = etcd.process().stream().toList();
-        Commands.signal(signal, stopping);
+        Signals.send(signal, stopping);
         strike.hold();
-        Commands.signal("KILL", stopping);
+        Signals.send("KILL", stopping);
         Wait.until(STOP_MAX, () -> stopping.stream().noneMatch(ProcessHandle::isAlive));
         synchronized (etcd) {
             etcd.start();
@@ -56,8 +57,8 @@ final class ServiceFaults {
                         .map(each -> Hooks.breaker(each.member()))
                         .toList();
         strike.round().allowances().failoverIsUnpredictable();
-        Commands.run(List.of("touch"), breakers.toArray());
+        Shell.PLAIN.run("touch", breakers);
         strike.hold();
-        Commands.run(List.of("rm"), breakers.toArray());
+        Shell.PLAIN.run("rm", breakers);
     }
 }

@@ -4,6 +4,7 @@ import io.tamada.ctl.chaos.ChaosWriter;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Member;
+import io.tamada.harness.Shell;
 import io.tamada.harness.Sql;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
@@ -56,7 +57,7 @@ final class Stranger {
     private static void takeAddress(Strike strike) throws IOException, InterruptedException {
         Lab lab = strike.arena().lab();
         Member victim = strike.victim().member();
-        Commands.run(List.of("rm", "-rf"), folder(lab).resolve("other1/store"));
+        Shell.PLAIN.run("rm", "-rf", folder(lab).resolve("other1/store"));
         try (Machine.Hold _ = strike.victim().kill();
                 Cluster cluster =
                         builder(lab, strike.victim().index())

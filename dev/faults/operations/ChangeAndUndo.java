@@ -2,7 +2,7 @@ package demo;
 
 import io.tamada.ha.policy.Rule;
 import io.tamada.harness.Member;
-import io.tamada.harness.Software;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.util.List;
@@ -38,7 +38,7 @@ final class ChangeAndUndo implements Operation {
         boolean changed =
                 operator.run("edit-config", "-p", "work_mem=5MB", "-p", change, "--force");
         Thread.sleep(round.random().nextInt(1000, 6000));
-        Software.Result stored = operator.command("show-config");
+        Shell.Result stored = operator.command("show-config");
         if (changed && stored.code() == 0 && !stored.out().contains(parameter)) {
             round.violated("edit-config reported success, but the DCS lacks " + parameter);
         }

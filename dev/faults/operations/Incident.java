@@ -60,9 +60,9 @@ record Incident(String name, List<Rule> steps, Course course) implements Operati
         Arena arena = round.arena();
         if (arena.setup().etcd()) {
             List<ProcessHandle> etcd = arena.etcd().process().stream().toList();
-            Commands.signal("STOP", etcd);
+            Signals.send("STOP", etcd);
             Thread.sleep(OUTAGE);
-            Commands.signal("CONT", etcd);
+            Signals.send("CONT", etcd);
         } else {
             blockRaft(arena, true);
             Thread.sleep(OUTAGE);

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // FakePostgres
 class CitusPostgresTest {
 
     /// What it doesn't pass on, the server behind it would never be asked.

@@ -8,7 +8,7 @@ import io.tamada.dist.Programs;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
-import io.tamada.harness.Software;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -202,7 +202,7 @@ class BackupsTest {
         setUp.ends();
 
         // The hook fails the first time.
-        Software.Result refused =
+        Shell.Result refused =
                 cluster.control(
                         "",
                         "switchover",

@@ -6,7 +6,7 @@ import io.tamada.dcs.tls.PemTls;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
-import io.tamada.harness.Software;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
@@ -108,7 +108,7 @@ class CertificatesTest {
 
     /// To an operator, and to a load balancer that trusts whom its machine trusts.
     private void isWell() throws Exception {
-        Software.Result list = cluster.control("", "list");
+        Shell.Result list = cluster.control("", "list");
         assertThat(list.err()).isEmpty();
         assertThat(list.out().lines().filter(line -> line.contains("| streaming"))).hasSize(2);
         assertThat(cluster.storeServers()).isEqualTo(3);

@@ -12,7 +12,7 @@ import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
-import io.tamada.harness.Software;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -195,7 +195,7 @@ class ConfigurationMistakesTest {
 
     private void push(Mistake mistake) throws Exception {
         ConfigDocument before = client.config();
-        Software.Result check = edit(mistake, "--check");
+        Shell.Result check = edit(mistake, "--check");
         assertThat(check.out()).contains(mistake.checked());
         assertThat(check.code())
                 .as(check.out() + check.err())
@@ -214,7 +214,7 @@ class ConfigurationMistakesTest {
         }
     }
 
-    private Software.Result edit(Mistake mistake, String option) throws Exception {
+    private Shell.Result edit(Mistake mistake, String option) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("edit-config", option));
         arguments.addAll(mistake.options());
         return cluster.control("", arguments.toArray(String[]::new));

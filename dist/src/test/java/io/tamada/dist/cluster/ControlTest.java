@@ -6,7 +6,7 @@ import io.tamada.dist.Programs;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
-import io.tamada.harness.Software;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,17 +48,17 @@ class ControlTest {
     }
 
     /// Runs the program with a member's own configuration; the input is empty.
-    private static Software.Result run(String... arguments) throws Exception {
+    private static Shell.Result run(String... arguments) throws Exception {
         return answering("", arguments);
     }
 
-    private static Software.Result answering(String input, String... arguments) throws Exception {
+    private static Shell.Result answering(String input, String... arguments) throws Exception {
         return cluster.control(input, arguments);
     }
 
     /// What it printed; it has to end well.
     private static String output(String... arguments) throws Exception {
-        Software.Result ran = run(arguments);
+        Shell.Result ran = run(arguments);
         assertThat(ran.code())
                 .as("%s%n%s%n%s", String.join(" ", arguments), ran.out(), ran.err())
                 .isZero();
@@ -126,7 +126,7 @@ class ControlTest {
 
     @Test
     void aStatementRunsOnTheMemberThatWasAskedFor() throws Exception {
-        Software.Result ran =
+        Shell.Result ran =
                 answering(
                         Account.APPLICATION.password() + "\n",
                         "query",
@@ -196,7 +196,7 @@ class ControlTest {
                 .contains("ok       " + next + ": streaming; replication lag is")
                 .contains(first.name() + " would hand over to " + next);
         assertThat(cluster.awaitPrimary()).isSameAs(first);
-        Software.Result asked = answering("\n" + next + "\n\ny\n", "switchover");
+        Shell.Result asked = answering("\n" + next + "\n\ny\n", "switchover");
         assertThat(asked.out()).contains("Successfully switched over to \"" + next + "\"");
         cluster.awaitHealthy();
         assertThat(output("switchover", "--max-gap", "10s", "--candidate", first.name(), "--force"))
@@ -214,7 +214,7 @@ class ControlTest {
         String receiver = next.query("SELECT pid FROM pg_stat_wal_receiver");
         signal("STOP", receiver);
         try {
-            Software.Result ran =
+            Shell.Result ran =
                     run(
                             "--strict-exit",
                             "switchover",
@@ -331,14 +331,14 @@ class ControlTest {
                     remove-store-server 127.0.0.1:1 --force   | Error: 127.0.0.1:1 is not a DCS server; the servers are
                     """)
     void badInputIsOneLineAndChangesNothing(String arguments, String error) throws Exception {
-        Software.Result ran = run(arguments.strip().split(" "));
+        Shell.Result ran = run(arguments.strip().split(" "));
         assertThat(ran.err()).startsWith(error).hasLineCount(1);
         assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test
     void aScheduleInThePastIsRefused() throws Exception {
-        Software.Result ran =
+        Shell.Result ran =
                 run("--strict-exit", "switchover", "--force", "--scheduled", "2001-01-01T03:00Z");
         assertThat(ran.out()).contains("Switchover failed, details: 422, ");
         assertThat(ran.code()).isEqualTo(3);
@@ -351,7 +351,7 @@ class ControlTest {
         String leader = cluster.awaitPrimary().name();
         assertThat(answering("demo\nYes I am aware\nnobody\n", "remove", "demo").err())
                 .isEqualTo("Error: You did not specify the current leader of the cluster\n");
-        Software.Result ran = answering("demo\nYes I am aware\n" + leader + "\n", "remove", "demo");
+        Shell.Result ran = answering("demo\nYes I am aware\n" + leader + "\n", "remove", "demo");
         assertThat(ran.err()).isEmpty();
         assertThat(ran.code()).isZero();
     }

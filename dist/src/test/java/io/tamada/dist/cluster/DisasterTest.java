@@ -7,8 +7,10 @@ import io.tamada.dist.Programs;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
+import io.tamada.harness.Shell;
 import io.tamada.harness.YamlText;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.server.EtcdServer;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,13 +43,20 @@ class DisasterTest {
 
     /// Three members on the embedded DCS, with the dynamic configuration of the sample.
     private Cluster sample() throws Exception {
+        return started(sampleSettings().build());
+    }
+
+    private ClusterBuilder sampleSettings() throws IOException {
         ConfigDocument sample =
                 YamlText.parse(
                         Files.readString(Path.of("src/main/dist/examples/three-members.yml")));
-        Cluster cluster =
-                clusters.in(folder)
-                        .dynamic(YamlText.format(sample.section("bootstrap").section("dcs")))
-                        .start();
+        return clusters.in(folder)
+                .dynamic(YamlText.format(sample.section("bootstrap").section("dcs")));
+    }
+
+    private static Cluster started(Cluster cluster) throws Exception {
+        cluster.start();
+        cluster.awaitHealthy();
         cluster.awaitSynchronousStandby();
         cluster.awaitPrimary().query("CREATE TABLE kept AS SELECT 1 AS n");
         return cluster;
@@ -131,21 +141,109 @@ class DisasterTest {
         awaitConfiguration(cluster);
 
         left.edit("raft: {partner_addrs: %s}".formatted(votes));
-        for (Member member : lost) {
+        addOneAtATime(cluster, lost);
+        assertThat(count(lost.getFirst())).isEqualTo("1");
+    }
+
+    private static void addOneAtATime(Cluster cluster, List<Member> members) throws Exception {
+        for (Member member : members) {
             member.start();
             Eventually.await(
                     member.name() + " has a vote again",
                     PATIENCE,
-                    () -> cluster.storeServers() == 2 + lost.indexOf(member));
+                    () -> cluster.storeServers() == 2 + members.indexOf(member));
         }
         Verdicts.awaitRecovery(cluster);
-        assertThat(count(lost.getFirst())).isEqualTo("1");
+    }
+
+    @Test
+    void theEmbeddedDcsLosesItsData() throws Exception {
+        Cluster cluster = sample();
+        cluster.configure(Map.of("maximum_lag_on_failover", 12345));
+        awaitConfiguration(cluster);
+        Member[] all = primaryFirst(cluster);
+        cluster.members().forEach(Member::killHost);
+
+        Procedure way = new Procedure("disaster-recovery.md", "The DCS lost its data");
+        for (String step : List.of("stop", "rm", "start")) {
+            way.runNext(step, all);
+        }
+        way.ends();
+
+        isWholeAsBefore(cluster);
+    }
+
+    @Test
+    void aRestoredDcsNamesAMemberThatNoLongerLeads() throws Exception {
+        Cluster cluster = sample();
+        cluster.configure(Map.of("maximum_lag_on_failover", 12345));
+        Member stale = cluster.awaitPrimary();
+        cluster.members().forEach(Member::killHost);
+        for (Member member : cluster.members()) {
+            new Shell(member.folder(), Map.of()).run("cp", "-a", "store", "backup");
+        }
+        cluster.start();
+        Verdicts.awaitRecovery(cluster);
+        cluster.switchOver(
+                cluster.awaitPrimary(),
+                cluster.standbys().stream()
+                        .filter(m -> !m.equals(stale))
+                        .findFirst()
+                        .orElseThrow());
+        Verdicts.awaitRecovery(cluster);
+        cluster.configure(Map.of("maximum_lag_on_failover", 54321));
+        cluster.awaitPrimary().query("INSERT INTO kept VALUES (2)");
+
+        cluster.members().forEach(Member::killHost);
+        for (Member member : cluster.members()) {
+            new Shell(member.folder(), Map.of()).run("sh", "-c", "rm -r store && mv backup store");
+        }
+        cluster.start();
+
+        Verdicts.awaitRecovery(cluster);
+        assertThat(count(cluster.awaitPrimary())).isEqualTo("2");
+        Procedure way = new Procedure("disaster-recovery.md", "The DCS was restored from a backup");
+        assertThat(way.runNext("show-config", stale)).contains("12345");
+        way.ends();
+    }
+
+    @Test
+    void theSampleIsRestoredFromABackup() throws Exception {
+        Cluster cluster = started(archiving(sampleSettings()));
+        cluster.configure(Map.of("maximum_lag_on_failover", 12345));
+        Member first = cluster.awaitPrimary();
+        List<Member> others = cluster.standbys();
+        Member[] leaderLast = List.of(primaryFirst(cluster)).reversed().toArray(Member[]::new);
+        String time = backUpAndDeleteTheRows(first);
+
+        Procedure restore = new Procedure("disaster-recovery.md", "All data is lost");
+        restore.runNext("stop", leaderLast);
+        restore.passOver("tamadactl remove demo");
+        restore.runNext("rm", leaderLast);
+        restore.runNext("mv", leaderLast);
+        restoreTo(time, first);
+        Object votes = first.settings().at("raft", "partner_addrs");
+        first.edit("raft: {partner_addrs: []}");
+        restore.runNext("start", first);
+        Eventually.await("it leads", PATIENCE, first::isPrimary);
+        first.edit("raft: {partner_addrs: %s}".formatted(votes));
+        addOneAtATime(cluster, others);
+        restore.runNext("edit-config", first);
+        restore.ends();
+
+        assertThat(count(first)).as("the rows of that time").isEqualTo("2");
+        awaitConfiguration(cluster);
+    }
+
+    private static Member[] primaryFirst(Cluster cluster) {
+        return Stream.concat(Stream.of(cluster.awaitPrimary()), cluster.standbys().stream())
+                .toArray(Member[]::new);
     }
 
     @Test
     void theStoreLosesItsDataAndThenEverybodyDoes() throws Exception {
         EtcdServer store = clusters.etcd(folder);
-        Cluster cluster = archiving(store);
+        Cluster cluster = archiving(clusters.in(folder).members(2).dcs(Dcs.etcd(store.port())));
         cluster.start();
         cluster.awaitHealthy();
         cluster.awaitPrimary().query("CREATE TABLE kept AS SELECT 1 AS n");
@@ -155,14 +253,11 @@ class DisasterTest {
         allDataIsLost(cluster);
     }
 
-    /// Two members, each with a configuration of pgBackRest for its machine.
-    private Cluster archiving(EtcdServer store) throws IOException {
+    /// Gives each member a configuration of pgBackRest for its machine.
+    private Cluster archiving(ClusterBuilder builder) throws IOException {
         Path program = Programs.unpacked("pgbackrest", "usr/bin/pgbackrest");
         Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .dcs(Dcs.etcd(store.port()))
-                        .environment(
+                builder.environment(
                                 "PATH",
                                 program.getParent() + File.pathSeparator + System.getenv("PATH"))
                         .parameters(
@@ -233,9 +328,8 @@ class DisasterTest {
                 () -> cluster.awaitPrimary().rest().get("/config").body().contains("12345"));
     }
 
-    private void allDataIsLost(Cluster cluster) throws Exception {
-        Member first = cluster.awaitPrimary();
-        Member other = cluster.standbys().getFirst();
+    /// Returns the time just before the deletion.
+    private String backUpAndDeleteTheRows(Member first) throws Exception {
         Shell backup =
                 new Shell(
                         folder,
@@ -259,15 +353,27 @@ class DisasterTest {
                         first.query("SELECT last_archived_wal FROM pg_stat_archiver")
                                         .compareTo(last)
                                 >= 0);
+        return time;
+    }
+
+    private static void restoreTo(String time, Member member) throws IOException {
+        member.edit(
+                new Procedure("integrations.md", "Bootstrap from a backup")
+                        .where("2026-01-31 12:00:00+00", time)
+                        .settings(member));
+    }
+
+    private void allDataIsLost(Cluster cluster) throws Exception {
+        Member first = cluster.awaitPrimary();
+        Member other = cluster.standbys().getFirst();
+        String time = backUpAndDeleteTheRows(first);
 
         Procedure restore = new Procedure("disaster-recovery.md", "All data is lost");
         restore.run("systemctl stop tamada", other, first);
         restore.answering("demo\nYes I am aware\n").run("tamadactl remove demo", first);
+        restore.passOver("rm -r /var/lib/tamada/store");
         restore.run("mv /var/lib/postgresql/tamada /var/lib/postgresql/tamada.old", first, other);
-        first.edit(
-                new Procedure("integrations.md", "Bootstrap from a backup")
-                        .where("2026-01-31 12:00:00+00", time)
-                        .settings(first));
+        restoreTo(time, first);
         restore.run("systemctl start tamada", first);
         Eventually.await("it leads", PATIENCE, () -> first.isPrimary());
         other.start();

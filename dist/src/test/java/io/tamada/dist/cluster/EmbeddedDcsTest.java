@@ -6,7 +6,7 @@ import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.dist.Programs;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
-import io.tamada.harness.Software;
+import io.tamada.harness.Shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ class EmbeddedDcsTest {
         cluster.membersExcept(survivor).forEach(Member::killHost);
         Verdicts.await(survivor, State.UNAVAILABLE, "dcs_no_majority");
         assertThat(doctor(survivor)).contains("has no majority");
-        Software.Result why = cluster.control("", "why");
+        Shell.Result why = cluster.control("", "why");
         assertThat(why.code()).isEqualTo(1);
         assertThat(why.out()).contains("what the agents report", "has no majority");
     }

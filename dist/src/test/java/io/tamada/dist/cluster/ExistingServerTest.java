@@ -8,6 +8,7 @@ import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.server.EtcdServer;
 import java.io.IOException;

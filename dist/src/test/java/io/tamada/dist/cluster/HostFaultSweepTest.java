@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.server.EtcdServer;
 import java.io.IOException;

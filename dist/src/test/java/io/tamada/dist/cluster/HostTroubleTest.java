@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dist.Programs;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
+import io.tamada.harness.Shell;
 import io.tamada.harness.Software;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;

@@ -7,6 +7,7 @@ import io.tamada.harness.Dcs;
 import io.tamada.harness.Host;
 import io.tamada.harness.JsonTree;
 import io.tamada.harness.Member;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.KubernetesServer;
 import java.io.IOException;

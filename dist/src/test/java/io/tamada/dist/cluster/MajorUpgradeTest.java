@@ -6,6 +6,7 @@ import io.tamada.dist.Programs;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
-import io.tamada.harness.Software;
+import io.tamada.harness.Shell;
 import io.tamada.harness.Sql;
 import io.tamada.harness.Timings;
 import io.tamada.testkit.Eventually;
@@ -56,7 +56,7 @@ class OutagesTest {
                                     .collect(Collectors.joining("\n"));
                     return head.contains(cause) && head.contains(nextStep);
                 });
-        Software.Result doctor = cluster.control("", "doctor");
+        Shell.Result doctor = cluster.control("", "doctor");
         assertThat(doctor.out().replaceAll("\\s+", " ")).contains(cause);
         assertThat(doctor.code()).isNotZero();
     }

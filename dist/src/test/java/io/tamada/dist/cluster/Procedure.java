@@ -7,6 +7,7 @@ import io.tamada.dist.Programs;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
+import io.tamada.harness.Shell;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Host;
 import io.tamada.harness.Member;
-import io.tamada.harness.Software;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,7 +115,7 @@ class UpgradeConditionsTest {
                 Files.createDirectories(spool.resolve("archive_status"))
                         .resolve(segment + ".ready"));
         Files.createFile(spool.resolve(segment));
-        Software.Result result =
+        Shell.Result result =
                 cluster.control("", "upgrade", "--bin-dir", programs(17).toString(), "--check");
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.out())

@@ -9,6 +9,7 @@ import io.tamada.dist.Programs;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
+import io.tamada.harness.Shell;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
 import io.tamada.testkit.Eventually;
@@ -60,7 +61,7 @@ class UpgradeRecoveryTest {
         leader.query("UPDATE t SET v = 'new'");
     }
 
-    private Software.Result today(String... options) throws Exception {
+    private Shell.Result today(String... options) throws Exception {
         return Programs.tamada()
                 .control(
                         leader,
@@ -121,7 +122,7 @@ class UpgradeRecoveryTest {
                         .formatted(waits));
         upgrade("--hold=" + standby);
         Files.createFile(block);
-        FutureTask<Software.Result> rollback = new FutureTask<>(() -> today("--rollback"));
+        FutureTask<Shell.Result> rollback = new FutureTask<>(() -> today("--rollback"));
         Thread.startVirtualThread(rollback);
         Eventually.await("the rollback waits", Cluster.TIMEOUT, () -> Files.exists(reached));
         standby.killHost();
@@ -154,7 +155,7 @@ class UpgradeRecoveryTest {
                 Cluster.TIMEOUT,
                 () -> standby.rest().get("/upgrade").body().contains("\"end\""));
         cluster.ctl("resume", "--wait");
-        Software.Result result = today(option);
+        Shell.Result result = today(option);
         assertThat(result.code()).as("%s", result).isZero();
         cluster.awaitHealthy();
         cluster.members().forEach(member -> awaitRow(member, row));

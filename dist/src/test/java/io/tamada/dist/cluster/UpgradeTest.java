@@ -13,7 +13,7 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.PgBouncer;
 import io.tamada.harness.PooledClient;
-import io.tamada.harness.Software;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.io.Writer;
@@ -190,7 +190,7 @@ class UpgradeTest {
         fixture.upgrade(17, "--hold", "pg1");
         leader.query("DELETE FROM kept WHERE id > 10");
 
-        Software.Result declined = cluster.control("n\n", "upgrade", "--rollback");
+        Shell.Result declined = cluster.control("n\n", "upgrade", "--rollback");
         assertThat(declined.out()).contains("DISCARDS everything written since");
         assertThat(leader.query("SELECT count(*) FROM kept")).isEqualTo("10");
 
@@ -233,7 +233,7 @@ class UpgradeTest {
         String rows = digest(fixture.leader);
         Object file = tableFile(fixture.linked);
         try (AcknowledgedWrites writes = new AcknowledgedWrites(fixture.cluster.members())) {
-            Software.Result result =
+            Shell.Result result =
                     fixture.cluster.control("y\n", "upgrade", "--bin-dir", programs(17).toString());
             assertThat(result.code()).as(result.toString()).isEqualTo(1);
             assertThat(result.out())
@@ -361,7 +361,7 @@ class UpgradeTest {
         fixture.leader.query("CREATE VIEW stale AS SELECT checkpoints_timed FROM pg_stat_bgwriter");
         String started = fixture.leader.startTime();
 
-        Software.Result result =
+        Shell.Result result =
                 fixture.cluster.control(
                         "", "upgrade", "--bin-dir", programs(17).toString(), "--force");
 
@@ -409,7 +409,7 @@ class UpgradeTest {
         fixture.cluster.ctl("reload", "demo", "pg2", "--force");
         fixture.cluster.awaitHealthy();
 
-        Software.Result result =
+        Shell.Result result =
                 fixture.cluster.control(
                         "", "upgrade", "--bin-dir", programs(17).toString(), "--check");
         System.out.println(result.out());

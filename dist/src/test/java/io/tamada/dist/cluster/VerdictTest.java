@@ -10,7 +10,7 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.JsonTree;
 import io.tamada.harness.Member;
-import io.tamada.harness.Software;
+import io.tamada.harness.Shell;
 import io.tamada.testkit.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class VerdictTest {
         Eventually.await(
                 "the client agrees",
                 () -> client.health().failover().obstacle().contains("not a synchronous standby"));
-        Software.Result doctor = cluster.control("", "doctor");
+        Shell.Result doctor = cluster.control("", "doctor");
         assertThat(doctor.out()).contains("health: degraded", "no member can take over");
         assertThat(doctor.code()).isEqualTo(1);
 

@@ -3,7 +3,7 @@ package io.tamada.dist.integrations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.integrations.HttpDouble.Request;
-import io.tamada.dist.integrations.Program.Ended;
+import io.tamada.harness.Shell.Result;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -48,8 +48,8 @@ class AwsCallbackTest {
         };
     }
 
-    private Ended call(String... arguments) throws IOException, InterruptedException {
-        return Program.script(
+    private Result call(String... arguments) throws IOException, InterruptedException {
+        return Integrations.script(
                 Map.of(
                         "AWS_EC2_METADATA_SERVICE_ENDPOINT",
                         metadata.url(),
@@ -61,9 +61,9 @@ class AwsCallbackTest {
 
     @Test
     void tagsTheInstanceAndItsVolumesWithSignedCalls() throws Exception {
-        Ended ended = call("on_role_change", "primary", "my cluster");
+        Result ended = call("on_role_change", "primary", "my cluster");
 
-        assertThat(ended).isEqualTo(new Ended(0, ""));
+        assertThat(ended).isEqualTo(new Result(0, "", ""));
         assertThat(ec2.requests())
                 .allSatisfy(request ->
                         assertThat(request.authorization())
@@ -98,18 +98,18 @@ class AwsCallbackTest {
     void outsideOfAmazonNothingIsTaggedAndNothingFails() throws Exception {
         metadata.close();
 
-        Ended ended = call("on_start", "replica", "demo");
+        Result ended = call("on_start", "replica", "demo");
 
         assertThat(ended.code()).isZero();
-        assertThat(ended.output()).contains("cannot read the instance metadata");
+        assertThat(ended.both()).contains("cannot read the instance metadata");
         assertThat(ec2.requests()).isEmpty();
     }
 
     @Test
     void aWrongCallIsToldHowToCall() throws Exception {
-        Ended ended = call("on_reload", "replica", "demo");
+        Result ended = call("on_reload", "replica", "demo");
 
         assertThat(ended.code()).isEqualTo(1);
-        assertThat(ended.output()).startsWith("Usage: tamada-aws");
+        assertThat(ended.both()).startsWith("Usage: tamada-aws");
     }
 }

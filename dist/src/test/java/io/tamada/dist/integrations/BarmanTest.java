@@ -3,7 +3,7 @@ package io.tamada.dist.integrations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.integrations.HttpDouble.Request;
-import io.tamada.dist.integrations.Program.Ended;
+import io.tamada.harness.Shell.Result;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -48,8 +48,8 @@ class BarmanTest {
         return request.path().equals("/status") ? "\"OK\"" : answers.poll();
     }
 
-    private Ended call(String[] task, String... more) throws IOException, InterruptedException {
-        return Program.script(
+    private Result call(String[] task, String... more) throws IOException, InterruptedException {
+        return Integrations.script(
                 Map.of(),
                 "tamada-barman",
                 Stream.of(
@@ -69,7 +69,7 @@ class BarmanTest {
                         "{}",
                         "{\"recovery\": {}, \"status\": \"DONE\"}"));
 
-        Ended ended =
+        Result ended =
                 call(
                         RECOVER,
                         "--scope=demo",
@@ -77,7 +77,7 @@ class BarmanTest {
                         "--datadir=/data",
                         "--connstring=host=x");
 
-        assertThat(ended.code()).as(ended.output()).isZero();
+        assertThat(ended.code()).as(ended.both()).isZero();
         assertThat(barman.requests().get(1))
                 .satisfies(request -> {
                     assertThat(request.path()).isEqualTo("/servers/main/operations");
@@ -141,10 +141,10 @@ class BarmanTest {
                                 "demo"))
                 .satisfies(ended -> assertThat(ended.code()).isEqualTo(4))
                 .satisfies(ended ->
-                        assertThat(ended.output()).contains("either --barman-model or --reset"));
+                        assertThat(ended.both()).contains("either --barman-model or --reset"));
         assertThat(call(RECOVER, "--datadir=/data", "--loop-wait=soon"))
                 .satisfies(ended -> assertThat(ended.code()).isEqualTo(4))
-                .satisfies(ended -> assertThat(ended.output()).contains("'soon' is not a number"));
+                .satisfies(ended -> assertThat(ended.both()).contains("'soon' is not a number"));
         assertThat(barman.requests()).isEmpty();
     }
 }

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
 import io.tamada.dist.Programs;
-import io.tamada.dist.integrations.Program.Ended;
+import io.tamada.harness.Shell;
+import io.tamada.harness.Shell.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,20 +30,22 @@ class MonitoringTest {
 
     private static void promtool(String task, String kind, Path file) throws Exception {
         Path program = Programs.unpacked("prometheus", "usr/bin/promtool");
-        Ended ended = Program.run(program.toString(), task, kind, file.toString());
-        assertThat(ended.code()).as(ended.output()).isZero();
+        Result ended =
+                new Shell(Integrations.DIRECTORY, Map.of())
+                        .attempt("", program.toString(), task, kind, file.toString());
+        assertThat(ended.code()).as(ended.both()).isZero();
     }
 
     @Test
     @Tag("integration")
     void thePrometheusRulesAlertWhenTheyShould() throws Exception {
-        promtool("test", "rules", Program.INTEGRATIONS.resolve("prometheus/alerts.test.yml"));
+        promtool("test", "rules", Integrations.DIRECTORY.resolve("prometheus/alerts.test.yml"));
     }
 
     @Test
     @Tag("integration")
     void prometheusTakesItsTargets() throws Exception {
-        String jobs = Files.readString(Program.INTEGRATIONS.resolve("prometheus/scrape.yml"));
+        String jobs = Files.readString(Integrations.DIRECTORY.resolve("prometheus/scrape.yml"));
         promtool(
                 "check",
                 "config",
@@ -54,7 +57,7 @@ class MonitoringTest {
     void everyPanelOfTheDashboardAsksWhatPrometheusUnderstands() throws Exception {
         Object dashboard =
                 Json.parseObject(
-                        Files.readString(Program.INTEGRATIONS.resolve("grafana/dashboard.json")));
+                        Files.readString(Integrations.DIRECTORY.resolve("grafana/dashboard.json")));
         List<Object> rules = new ArrayList<>();
         for (Object panel : (List<?>) part(dashboard, "panels")) {
             for (Object target : (List<?>) part(panel, "targets")) {
@@ -79,10 +82,12 @@ class MonitoringTest {
     void keepalivedUnderstandsItsConfiguration() throws Exception {
         String keepalived = Programs.unpacked("keepalived", "bin/keepalived").toString();
 
-        Ended ended = Program.run(keepalived, "-t", "-f", "keepalived/keepalived.conf");
+        Result ended =
+                new Shell(Integrations.DIRECTORY, Map.of())
+                        .attempt("", keepalived, "-t", "-f", "keepalived/keepalived.conf");
 
         // Its exit code says nothing where it may not read the system's settings.
-        assertThat(ended.output()).doesNotContain("keepalived.conf");
+        assertThat(ended.both()).doesNotContain("keepalived.conf");
     }
 
     @ParameterizedTest
@@ -94,7 +99,7 @@ class MonitoringTest {
                                 "../rest-api/src/main/java/io/tamada/rest/format/MetricsText.java"));
 
         assertThat(
-                        METRIC.matcher(Files.readString(Program.INTEGRATIONS.resolve(file)))
+                        METRIC.matcher(Files.readString(Integrations.DIRECTORY.resolve(file)))
                                 .results()
                                 .map(MatchResult::group))
                 .isNotEmpty()

@@ -3,7 +3,8 @@ package io.tamada.dist.integrations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.Programs;
-import io.tamada.dist.integrations.Program.Ended;
+import io.tamada.harness.Shell;
+import io.tamada.harness.Shell.Result;
 import io.tamada.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,13 +55,15 @@ class WalGTest {
 
     private void postgres(String program, String... arguments)
             throws IOException, InterruptedException {
-        Ended ended =
-                Program.run(
-                        Stream.concat(
-                                        Stream.of(programs.resolve(program).toString()),
-                                        Stream.of(arguments))
-                                .toArray(String[]::new));
-        assertThat(ended.code()).as(ended.output()).isZero();
+        Result ended =
+                new Shell(Integrations.DIRECTORY, Map.of())
+                        .attempt(
+                                "",
+                                Stream.concat(
+                                                Stream.of(programs.resolve(program).toString()),
+                                                Stream.of(arguments))
+                                        .toArray(String[]::new));
+        assertThat(ended.code()).as(ended.both()).isZero();
     }
 
     /// @param backups what it lists; nothing: it fails
@@ -88,10 +91,10 @@ class WalGTest {
                 + "}]";
     }
 
-    private Ended restore(String to, String... more) throws IOException, InterruptedException {
+    private Result restore(String to, String... more) throws IOException, InterruptedException {
         Path settings = Files.createDirectories(folder.resolve("env"));
         Files.writeString(settings.resolve("WALG_PREFIX"), "s3://place\n");
-        return Program.script(
+        return Integrations.script(
                 Map.of("PATH", environmentPath),
                 "tamada-wal-g",
                 Stream.concat(
@@ -113,9 +116,9 @@ class WalGTest {
         assertThat(folder.resolve("replica/pg_wal")).isDirectory();
 
         walG(backup("\"0/1000000\"", 1000));
-        Ended far = restore("other", "--connstring=" + connection);
+        Result far = restore("other", "--connstring=" + connection);
         assertThat(far.code()).isEqualTo(2);
-        assertThat(far.output()).contains("cloning the primary is faster");
+        assertThat(far.both()).contains("cloning the primary is faster");
         assertThat(folder.resolve("other")).doesNotExist();
     }
 
@@ -132,11 +135,11 @@ class WalGTest {
     @Test
     void aWrongCallTouchesNothingAndNeedNotBeTriedAgain() throws Exception {
         assertThat(restore("replica"))
-                .isEqualTo(new Ended(2, "tamada-wal-g: wal-g is not in PATH\n"));
+                .isEqualTo(new Result(2, "", "tamada-wal-g: wal-g is not in PATH\n"));
         walG(backup("16777216", 1000));
-        Ended ended = restore("replica", "--threshold_megabytes=10GB");
+        Result ended = restore("replica", "--threshold_megabytes=10GB");
         assertThat(ended.code()).isEqualTo(2);
-        assertThat(ended.output()).contains("'10GB' is not an integer").hasLineCount(1);
+        assertThat(ended.both()).contains("'10GB' is not an integer").hasLineCount(1);
         assertThat(folder.resolve("replica")).doesNotExist();
     }
 

@@ -24,6 +24,7 @@ import java.util.List;
 
 /// A leader with an in-memory DCS and a simulated PostgreSQL. The other two members exist only as
 /// DCS keys.
+@SuppressWarnings("deprecation") // FakePostgres
 final class LoneLeader implements AutoCloseable {
 
     private static final Duration TTL = Duration.ofSeconds(30);

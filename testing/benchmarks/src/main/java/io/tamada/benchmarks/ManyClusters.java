@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Prints `ready` when every cluster has a leader. It then counts lost leases and measures the read
 /// latency until data arrives on standard input.
+@SuppressWarnings("deprecation") // FakePostgres
 public final class ManyClusters {
 
     private static final Duration PATIENCE = Duration.ofMinutes(5);

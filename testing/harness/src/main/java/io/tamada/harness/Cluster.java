@@ -204,7 +204,7 @@ public final class Cluster implements AutoCloseable {
     /// Runs the operator's command with the first member's configuration.
     ///
     /// @param input what the operator types
-    public Software.Result control(String input, String... arguments)
+    public Shell.Result control(String input, String... arguments)
             throws IOException, InterruptedException {
         return software.control(members.getFirst(), input, arguments);
     }

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// replication lag, commits that wait for synchronous standbys, clean and unclean shutdowns, and
 /// long tasks that take simulated time. The server keeps running when this control is closed, as a
 /// real one does when its agent exits. [#reopened] returns a control for the next agent.
+///
+/// @deprecated it is not checked against a real server. Test an application on real members with
+///   `tamada-testkit-cluster`.
+@Deprecated(since = "0.4.0")
 public final class FakePostgres implements PostgresControl {
 
     private static final Duration CHECKPOINT = Duration.ofMillis(200);

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Anything that takes time is a scheduled event. There is no background thread: due events run
 /// when a server is used or [#tick] is called. [#nextDueNanos] gives a simulation the time of the
 /// next event. Thread-safe, non-blocking, and deterministic if its callers are.
+@SuppressWarnings("deprecation") // FakePostgres
 public final class FakeReplication {
 
     private record Event(long atNanos, long order, Runnable action) {}

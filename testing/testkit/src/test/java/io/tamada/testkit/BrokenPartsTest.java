@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /// The engine's threads when something in the program is broken: a class that can't be loaded any
 /// more because the program's files were replaced, a mistake in a part that was plugged in.
+@SuppressWarnings("deprecation") // FakePostgres
 class BrokenPartsTest {
 
     private static final MemberName NAME = MemberName.of("a");

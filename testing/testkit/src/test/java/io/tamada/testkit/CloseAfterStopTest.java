@@ -13,6 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /// `close()` after `stop()` must not abort the shutdown, as it does without `stop()`.
+@SuppressWarnings("deprecation") // FakePostgres
 class CloseAfterStopTest {
 
     private static final MemberName NAME = MemberName.of("a");

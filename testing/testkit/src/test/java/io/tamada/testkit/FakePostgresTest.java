@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // FakePostgres
 class FakePostgresTest {
 
     private static final Duration TTL = Duration.ofSeconds(30);

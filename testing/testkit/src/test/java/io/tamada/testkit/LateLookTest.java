@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /// The engine's threads on a slow machine: a task ends while the server is being looked at.
+@SuppressWarnings("deprecation") // FakePostgres
 class LateLookTest {
 
     private static final Duration TTL = Duration.ofSeconds(30);

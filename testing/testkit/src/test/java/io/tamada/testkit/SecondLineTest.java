@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /// An engine that hangs, and no guard: the thread that renews the lease stops PostgreSQL.
+@SuppressWarnings("deprecation") // FakePostgres
 class SecondLineTest {
 
     private static final MemberName NAME = MemberName.of("a");

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /// What the engine relies on, whatever stands behind the port.
 public abstract class PostgresContract {
 
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     protected PostgresContract() {}
 
@@ -69,15 +69,15 @@ public abstract class PostgresContract {
         LeaseKeeper keeper =
                 new LeaseKeeper(
                         new InMemoryStore(time)
-                                .dcs(self, PATIENCE, time.jumping(), new StoreFaults()),
+                                .dcs(self, TIMEOUT, time.jumping(), new StoreFaults()),
                         time,
-                        PATIENCE);
+                        TIMEOUT);
         keeper.acquire(
-                new LeaseRequest(self, PATIENCE, LeaseRequest.Mode.IF_FREE),
-                Deadline.after(time, PATIENCE));
+                new LeaseRequest(self, TIMEOUT, LeaseRequest.Mode.IF_FREE),
+                Deadline.after(time, TIMEOUT));
         HeldLease lease = Objects.requireNonNull(keeper.current());
         if (!held) {
-            keeper.release(Deadline.after(time, PATIENCE));
+            keeper.release(Deadline.after(time, TIMEOUT));
         }
         return lease;
     }
@@ -113,7 +113,7 @@ public abstract class PostgresContract {
         succeed(primary, new PostgresTask.Initialize());
         succeed(primary, new PostgresTask.FinishBootstrap());
         succeed(standby, new PostgresTask.Clone(world().upstream(primary), false));
-        succeed(standby, new PostgresTask.StartStandby(world().upstream(primary), false, PATIENCE));
+        succeed(standby, new PostgresTask.StartStandby(world().upstream(primary), false, TIMEOUT));
         await(standby, s -> s instanceof LocalPostgres.Standby b && b.isStreaming());
     }
 
@@ -157,11 +157,11 @@ public abstract class PostgresContract {
 
         succeed("a", new PostgresTask.Stop(Mode.FAST, true, null, Reason.SWITCHOVER));
         world().createSlot("b", "a");
-        succeed("a", new PostgresTask.StartStandby(world().upstream("b"), false, PATIENCE));
+        succeed("a", new PostgresTask.StartStandby(world().upstream("b"), false, TIMEOUT));
         await("a", LocalPostgres.Standby.class::isInstance);
         var follower = (LocalPostgres.Standby) look("a");
         assertThat(recheck("a", follower)).isNotNull();
-        succeed("b", new PostgresTask.Promote(lease(true), PATIENCE));
+        succeed("b", new PostgresTask.Promote(lease(true), TIMEOUT));
         assertThat(recheck("b", seen)).isNull();
         await(
                 "a",
@@ -192,9 +192,8 @@ public abstract class PostgresContract {
         await("a", s -> s instanceof LocalPostgres.Stopped d && d.control() != null);
         assertThat(((LocalPostgres.Stopped) look("a")).crashed()).isFalse();
 
-        assertThat(run("b", new PostgresTask.Promote(lease(false), PATIENCE)).succeeded())
-                .isFalse();
-        succeed("b", new PostgresTask.Promote(lease(true), PATIENCE));
+        assertThat(run("b", new PostgresTask.Promote(lease(false), TIMEOUT)).succeeded()).isFalse();
+        succeed("b", new PostgresTask.Promote(lease(true), TIMEOUT));
         assertThat(look("b")).isInstanceOf(LocalPostgres.Primary.class);
         assertThat(world().member("a").divergenceFrom(world().upstream("b"), world().soon()))
                 .isEqualTo(new Divergence.None());
@@ -213,7 +212,7 @@ public abstract class PostgresContract {
         }
         assertThat(told).isTrue();
         await("a", s -> s instanceof LocalPostgres.Stopped d && d.crashed());
-        succeed("a", new PostgresTask.StartPrimary(PATIENCE));
+        succeed("a", new PostgresTask.StartPrimary(TIMEOUT));
         assertThat(look("a")).isInstanceOf(LocalPostgres.Primary.class);
     }
 
