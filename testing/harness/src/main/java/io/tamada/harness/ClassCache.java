@@ -23,7 +23,13 @@ public final class ClassCache {
     /// @param postgres the directory of PostgreSQL's programs
     public static void record(Path folder, Software software, Path postgres, Path output)
             throws IOException, InterruptedException {
-        Cluster cluster = new ClusterBuilder(folder, software, postgres).build();
+        record(new ClusterBuilder(folder, software, postgres), output);
+    }
+
+    /// Records the cache for this cluster's backend.
+    public static void record(ClusterBuilder builder, Path output)
+            throws IOException, InterruptedException {
+        Cluster cluster = builder.build();
         Member recorded = cluster.members().getFirst();
         try (cluster) {
             recorded.environment().put("TAMADA_JAVA_OPTS", "-XX:AOTCacheOutput=" + output);
