@@ -21,8 +21,8 @@ final class Roles {
                     "pg_read_binary_file(text)",
                     "pg_read_binary_file(text, bigint, bigint, boolean)");
 
-    /// Keeps the following statements out of the server log and stops them from waiting for a
-    /// standby.
+    /// Keeps the session's statements out of the server log and stops them from waiting for a
+    /// standby, which the configuration in a restored backup may name.
     private static final List<String> QUIETLY =
             List.of(
                     "SET synchronous_commit TO local",
@@ -71,22 +71,16 @@ final class Roles {
         for (String setting : QUIETLY) {
             Sql.execute(connection, setting);
         }
-        try {
-            String found =
-                    Sql.one(
-                            connection,
-                            "SELECT 1 FROM pg_roles WHERE rolname = " + Sql.literal(name));
-            Sql.execute(
-                    connection,
-                    (found == null ? "CREATE" : "ALTER")
-                            + " ROLE "
-                            + Sql.identifier(name)
-                            + " WITH LOGIN "
-                            + attributes
-                            + password(connection, name, role.password(), scram));
-        } finally {
-            Sql.execute(connection, "RESET ALL");
-        }
+        String found =
+                Sql.one(connection, "SELECT 1 FROM pg_roles WHERE rolname = " + Sql.literal(name));
+        Sql.execute(
+                connection,
+                (found == null ? "CREATE" : "ALTER")
+                        + " ROLE "
+                        + Sql.identifier(name)
+                        + " WITH LOGIN "
+                        + attributes
+                        + password(connection, name, role.password(), scram));
     }
 
     /// The password is hashed here, so it is never sent in clear text.
