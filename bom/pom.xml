@@ -44,11 +44,11 @@
     <jackson2.version>2.23.0</jackson2.version>
     <jakarta-annotation.version>3.0.0</jakarta-annotation.version>
     <jna.version>5.19.1</jna.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <okhttp.version>5.5.1</okhttp.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
   </properties>
 
   <dependencyManagement>

@@ -6,6 +6,7 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
+import io.tamada.rest.ProductVersion;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -84,7 +85,8 @@ class StandaloneJarsTest {
         for (String module : modules) {
             try (DirectoryStream<Path> jars =
                     Files.newDirectoryStream(
-                            Path.of("..", module, "target"), "tamada-*-standalone.jar")) {
+                            Path.of("..", module, "target"),
+                            "tamada-*-" + ProductVersion.OWN + "-standalone.jar")) {
                 for (Path jar : jars) {
                     Files.copy(jar, folder.resolve(jar.getFileName()));
                 }
