@@ -81,6 +81,30 @@ class StandaloneJarsTest {
                 .contains("tamada-dcs-raft-VERSION-standalone.jar");
     }
 
+    @Test
+    @Tag("full")
+    void theLibraryExampleOfTheReadmeRunsAMember() throws Exception {
+        copy("agent-cli", "ctl-cli", "dcs-raft");
+        String[] code =
+                Files.readString(Path.of("../README.md"))
+                        .split("```java\n", 2)[1]
+                        .split("```", 2)[0]
+                        .split("\n", 2);
+        Files.writeString(
+                folder.resolve("Main.java"),
+                code[0] + "\nvoid main() throws Exception {\n" + code[1] + "}\n");
+        Cluster cluster = clusters.in(folder).members(1).build();
+        Member member = cluster.members().getFirst();
+        Files.createSymbolicLink(folder.resolve("node.yml"), member.configuration());
+
+        member.start(
+                new Software(
+                        command("main", "java -cp '*' Main.java"),
+                        command("ctl", "java -jar tamada-ctl-cli-*-standalone.jar")));
+
+        assertThat(cluster.awaitPrimary().query("SELECT pg_is_in_recovery()")).isEqualTo("f");
+    }
+
     private void copy(String... modules) throws IOException {
         for (String module : modules) {
             try (DirectoryStream<Path> jars =
