@@ -86,12 +86,13 @@ become() {
     "$@" <&3 3<&- &
     child=$!
     exec 3<&-
-    for signal in HUP QUIT USR1 USR2 ABRT TERM; do
+    for signal in HUP QUIT USR1 USR2 ABRT; do
         # shellcheck disable=SC2064 # expand the signal name now
         trap "kill -$signal $child 2>/dev/null || true" "$signal"
     done
+    stopped=
     # shellcheck disable=SC2064
-    trap "kill -TERM $child 2>/dev/null || true" INT
+    trap "stopped=yes; kill -TERM $child 2>/dev/null || true" INT TERM
     # A signal interrupts `wait` while the child may still run. Shells differ in which `wait` then returns the child's exit code.
     code=0
     wait "$child" || code=$?
@@ -102,5 +103,8 @@ become() {
     own=0
     wait "$child" 2>/dev/null || own=$?
     [ "$own" = 127 ] || code=$own
+    # A deleted pod's address disappears with this process. Until then, members that elect a successor and clients that reconnect
+    # are refused at once, and do not wait for a timeout.
+    [ -z "$stopped" ] || [ -z "${KUBERNETES_SERVICE_HOST:-}" ] || sleep 3 || true
     exit "$code"
 }

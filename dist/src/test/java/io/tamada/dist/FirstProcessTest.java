@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,7 +63,8 @@ class FirstProcessTest {
         }
     }
 
-    private Process start() throws IOException, InterruptedException {
+    private Process start(Map<String, String> environment)
+            throws IOException, InterruptedException {
         Process allowed =
                 new ProcessBuilder(Stream.concat(CONTAINER.stream(), Stream.of("true")).toList())
                         .redirectErrorStream(true)
@@ -80,6 +83,8 @@ class FirstProcessTest {
                                         CONTAINER.stream(),
                                         Stream.of("sh", "src/main/dist/bin/tamada", "node.yml"))
                                 .toList());
+        builder.environment().remove("KUBERNETES_SERVICE_HOST");
+        builder.environment().putAll(environment);
         builder.environment().put("JAVA_HOME", folder.resolve("jvm").toString());
         Process container =
                 builder.redirectErrorStream(true)
@@ -110,7 +115,7 @@ class FirstProcessTest {
     @ValueSource(strings = {"TERM", "INT"})
     void signalsAndInputAreHandedOnOrphansAreWaitedForAndTheCodeIsTheProgramsOwn(String stop)
             throws Exception {
-        Process container = start();
+        Process container = start(Map.of());
         awaitSaid("ready");
         try (OutputStream in = container.getOutputStream()) {
             in.write("an answer\n".getBytes(StandardCharsets.UTF_8));
@@ -128,5 +133,29 @@ class FirstProcessTest {
         awaitSaid("told to stop");
         assertThat(container.waitFor(20, TimeUnit.SECONDS)).isTrue();
         assertThat(container.exitValue()).isEqualTo(7);
+    }
+
+    @Test
+    void aPodKeepsItsAddressAfterTheAgentHasStopped() throws Exception {
+        Path sleep =
+                Files.writeString(
+                        folder.resolve("sleep"),
+                        "#!/bin/sh\ncase $1 in 0.*) exec /bin/sleep \"$1\" ;; esac\necho waits\n");
+        assertThat(sleep.toFile().setExecutable(true)).isTrue();
+        Process container =
+                start(
+                        Map.of(
+                                "KUBERNETES_SERVICE_HOST",
+                                "api",
+                                "PATH",
+                                folder + ":" + System.getenv("PATH")));
+        container.getOutputStream().close();
+        awaitSaid("read");
+
+        signal("TERM", container.children().findFirst().orElseThrow());
+
+        assertThat(container.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(container.exitValue()).isEqualTo(7);
+        assertThat(Files.readString(folder.resolve("said"))).endsWith("told to stop\nwaits\n");
     }
 }
