@@ -130,7 +130,7 @@ final class Scale {
             }
             awaitHealthy(cluster);
             fill(cluster, size);
-            operate(cluster);
+            operate(cluster, size);
         }
     }
 
@@ -147,6 +147,11 @@ final class Scale {
                         IntStream.range(0, size.slots())
                                 .boxed()
                                 .collect(Collectors.toMap(i -> "s" + i, _ -> slot))));
+        awaitComplete(cluster, size);
+    }
+
+    /// A standby restarts once more to get the copies of the slots.
+    private static void awaitComplete(Cluster cluster, Size size) {
         for (Member member : cluster.members()) {
             Eventually.await(
                     member + " has the slots",
@@ -159,13 +164,13 @@ final class Scale {
         awaitHealthy(cluster);
     }
 
-    private void operate(Cluster cluster) throws Exception {
+    private void operate(Cluster cluster, Size size) throws Exception {
         try (AcknowledgedWrites writer = new AcknowledgedWrites(cluster.members())) {
             writer.awaitMore(10);
             Member first = cluster.awaitPrimary();
             Member second = cluster.standbys().getFirst();
             gap("Write gap of a switchover", writer, () -> cluster.switchOver(first, second));
-            awaitHealthy(cluster);
+            awaitComplete(cluster, size);
             gap(
                     "Write gap of a failover",
                     writer,
@@ -177,7 +182,7 @@ final class Scale {
                     "Rejoin of the former primary",
                     () -> {
                         second.start();
-                        awaitHealthy(cluster);
+                        awaitComplete(cluster, size);
                     });
         }
 
@@ -189,7 +194,7 @@ final class Scale {
                     standby.rest().post("/reinitialize", Map.of("force", true));
                     Eventually.await(
                             "it is rebuilt", TIMEOUT, () -> !standby.startTime().equals(before));
-                    awaitHealthy(cluster);
+                    awaitComplete(cluster, size);
                 });
         timed("`tamadactl doctor`", () -> cluster.control("", "doctor"));
         timed(
@@ -199,9 +204,7 @@ final class Scale {
                 "Every `GET`",
                 () -> {
                     for (String path : PATHS) {
-                        if (standby.rest().status(path) != 200) {
-                            throw new StepFailed("GET " + path + " failed");
-                        }
+                        standby.rest().read(path);
                     }
                 });
         long heap = 0;

@@ -9,6 +9,7 @@ import io.tamada.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -55,15 +56,8 @@ class WalGTest {
 
     private void postgres(String program, String... arguments)
             throws IOException, InterruptedException {
-        Result ended =
-                new Shell(Integrations.DIRECTORY, Map.of())
-                        .attempt(
-                                "",
-                                Stream.concat(
-                                                Stream.of(programs.resolve(program).toString()),
-                                                Stream.of(arguments))
-                                        .toArray(String[]::new));
-        assertThat(ended.code()).as(ended.both()).isZero();
+        new Shell(Integrations.DIRECTORY, Map.of())
+                .run(programs.resolve(program), List.of(arguments));
     }
 
     /// @param backups what it lists; nothing: it fails

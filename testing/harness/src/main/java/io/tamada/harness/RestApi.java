@@ -54,6 +54,11 @@ public final class RestApi {
         return JsonTree.of(successful(get(path)).body());
     }
 
+    /// The body of a successful `GET` with the operator's login.
+    public String read(String path) throws IOException {
+        return successful(send(asOperator(path).GET())).body();
+    }
+
     /// Sends a command as the operator, and waits for its result.
     public HttpResponse<String> post(String path, Map<String, Object> body) throws IOException {
         return command("POST", path, body);
@@ -73,15 +78,17 @@ public final class RestApi {
 
     private HttpResponse<String> command(String method, String path, Map<String, Object> body)
             throws IOException {
+        return send(
+                asOperator(path)
+                        .method(method, HttpRequest.BodyPublishers.ofString(Json.compact(body))));
+    }
+
+    private HttpRequest.Builder asOperator(String path) {
         byte[] login =
                 (Account.OPERATOR.user() + ":" + Account.OPERATOR.password())
                         .getBytes(StandardCharsets.UTF_8);
-        return send(
-                request(path, COMMAND_TIMEOUT)
-                        .header(
-                                "Authorization",
-                                "Basic " + Base64.getEncoder().encodeToString(login))
-                        .method(method, HttpRequest.BodyPublishers.ofString(Json.compact(body))));
+        return request(path, COMMAND_TIMEOUT)
+                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
     }
 
     private HttpRequest.Builder request(String path, Duration timeout) {
