@@ -60,7 +60,7 @@ enum Measure {
     ENGINE_MARGIN("last write before lease expiry: primary cut off from etcd", "s"),
     GUARD_MARGIN("… agent frozen", "s"),
     WATCHDOG_MARGIN("… agent frozen, with a watchdog and no lease guard", "s"),
-    LEADER_MEMORY("idle leader's agent: resident memory", "MiB", Budget.ratioAtMost(1.7, "1.7")),
+    LEADER_MEMORY("idle leader's agent: resident memory", "MiB", Budget.atMost(96, "96 MiB")),
     REPLICA_MEMORY("idle replica's agent: resident memory", "MiB"),
     LEADER_TIME("idle leader's agent: CPU time per minute", "ms", Budget.ratioAtMost(3, "3")),
     REPLICA_TIME("idle replica's agent: CPU time per minute", "ms"),
