@@ -211,7 +211,10 @@ class ZooKeeperAccessTest {
                 closing(
                                 ZooKeeperServer.single(
                                         folder("server"),
-                                        List.of("-D" + JAAS + "=" + logins),
+                                        // The server's default forbids login by name and password.
+                                        List.of(
+                                                "-D" + JAAS + "=" + logins,
+                                                "-Dzookeeper.fips-mode=false"),
                                         "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n"))
                         .start()
                         .serving();
