@@ -154,8 +154,26 @@ class RewindTest extends ServerFixture {
         assertThat(old.run(new PostgresTask.Rewind(leader.upstream())))
                 .isInstanceOf(TaskResult.Failed.class);
 
-        old.section.put("rewind", List.of("no-sync"));
+        old.section.put("rewind", List.of("progress"));
         old.restartAgent();
         rewinds();
+    }
+
+    @Test
+    @Tag("full")
+    void aRewindIsFlushedEvenIfTheOptionsSayOtherwise() {
+        Path arguments = folder.resolve("arguments");
+        Path recording =
+                Scripts.write(
+                        folder,
+                        "recording",
+                        "echo \"$@\" >'%s'; exec '%s/pg_rewind' \"$@\""
+                                .formatted(arguments, UnpackedServer.ofThisMachine()));
+        old.section.put("bin_dir", UnpackedServer.ofThisMachine().toString());
+        old.section.put("bin_name", Map.of("pg_rewind", recording.toString()));
+        old.section.put("rewind", List.of("no-sync", "progress"));
+        old.restartAgent();
+        rewinds();
+        assertThat(arguments).content().contains("--progress").doesNotContain("--no-sync");
     }
 }

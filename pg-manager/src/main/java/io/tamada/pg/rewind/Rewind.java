@@ -7,6 +7,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.archive.Delivery;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
@@ -238,6 +239,8 @@ public final class Rewind {
                                 "postgresql.rewind: option {0} is not allowed and is ignored",
                                 name));
         argv.addAll(instance.settings.rewindOptions.arguments(FORBIDDEN));
+        // The rewind counts as finished only when its result is on disk.
+        argv.removeIf("--no-sync"::equals);
         Command command =
                 Command.of(argv)
                         .with(login.environment())
@@ -285,7 +288,8 @@ public final class Rewind {
             try {
                 instance.files.markStandby(instance.version());
                 Files.deleteIfExists(instance.data.file("promote"));
-                instance.data.sync();
+                // pg_rewind has flushed everything else.
+                DurableFiles.sync(instance.data.root());
                 instance.intents.delete();
                 return;
             } catch (IOException e) {

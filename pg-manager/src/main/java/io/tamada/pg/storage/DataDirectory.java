@@ -310,6 +310,7 @@ public final class DataDirectory {
     /// Deletes all replication slots of a stopped server.
     public void dropSlots() throws IOException {
         DataRemoval.deleteContent(file("pg_replslot"));
+        DurableFiles.sync(file("pg_replslot"));
     }
 
     /// Removes permissions that would prevent the server from starting; a custom method may have
