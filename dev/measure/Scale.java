@@ -95,7 +95,7 @@ final class Scale {
             Path folder =
                     Files.createDirectory(Path.of(arguments[0], "scale-" + SIZES.indexOf(size)));
             scale.measure(size, folder);
-            Shell.PLAIN.run("rm", "-rf", folder.toString());
+            new Shell(Path.of("/"), Map.of(), TIMEOUT).run("rm", "-rf", folder);
         }
 
         System.out.println(
@@ -199,7 +199,17 @@ final class Scale {
         timed("`tamadactl doctor`", () -> cluster.control("", "doctor"));
         timed(
                 "`tamadactl upgrade --check`",
-                () -> cluster.control("", "upgrade", "--check", "--bin-dir", newer.toString()));
+                () ->
+                        new Shell(standby.folder(), standby.environment(), TIMEOUT)
+                                .attempt(
+                                        "",
+                                        software.ctl(),
+                                        "-c",
+                                        standby.configuration(),
+                                        "upgrade",
+                                        "--check",
+                                        "--bin-dir",
+                                        newer));
         timed(
                 "Every `GET`",
                 () -> {

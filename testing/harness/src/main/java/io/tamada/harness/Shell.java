@@ -13,13 +13,15 @@ import java.util.stream.Stream;
 /// Runs programs for tests and tools. A word of a command that is a list stands for its items.
 ///
 /// @param environment additional variables
-public record Shell(Path directory, Map<String, String> environment) {
+/// @param timeout after which a program is killed
+public record Shell(Path directory, Map<String, String> environment, Duration timeout) {
 
     /// For programs that depend on neither a directory nor a variable.
     public static final Shell PLAIN = new Shell(Path.of("/"), Map.of());
 
-    /// Ends a program that hangs. The upgrade check of a large cluster takes minutes.
-    private static final Duration TIMEOUT = Duration.ofMinutes(15);
+    public Shell(Path directory, Map<String, String> environment) {
+        this(directory, environment, Duration.ofMinutes(3));
+    }
 
     /// What a program printed, and its exit code.
     public record Result(int code, String out, String err) {
@@ -76,7 +78,7 @@ public record Shell(Path directory, Map<String, String> environment) {
                             .redirectError(err.toFile())
                             .start();
             try {
-                if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
                     throw new IOException(words(command) + " timed out: " + read(out) + read(err));
                 }
                 return new Result(process.exitValue(), read(out), read(err));
