@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.testkit.Freezer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +43,29 @@ class CustomBootstrapTest {
     private void use(Map<String, ?> method) {
         made.bootstrapSection.putAll(Map.of("method", "restore", "restore", method));
         made.restartAgent();
+    }
+
+    @Test
+    void aLoginThatTimesOutDoesNotFailTheBootstrap() {
+        made.succeed(new PostgresTask.Initialize());
+        ProcessHandle postmaster = ProcessHandle.of(made.postmasterPid()).orElseThrow();
+        TaskProgress thawing =
+                new TaskProgress() {
+                    @Override
+                    public void state(PostgresState state) {}
+
+                    @Override
+                    public void detail(String text) {
+                        Freezer.thaw(postmaster);
+                    }
+                };
+        Freezer.freeze(postmaster);
+        try {
+            assertThat(made.manager.run(new PostgresTask.FinishBootstrap(), thawing))
+                    .isInstanceOf(TaskResult.Succeeded.class);
+        } finally {
+            Freezer.thaw(postmaster);
+        }
     }
 
     private Map<String, ?> archiving(Path archive, int connections) {

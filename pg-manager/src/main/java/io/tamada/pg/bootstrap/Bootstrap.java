@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -225,9 +226,7 @@ public final class Bootstrap {
     public TaskResult finish(PostgresInstance instance, TaskProgress progress)
             throws InterruptedException {
         String script = instance.settings.bootstrap.postCommand();
-        try (Connection connection =
-                TemporaryLogin.open(
-                        instance, instance.local().withTimeout(instance.settings.startTimeout))) {
+        try (Connection connection = firstLogin(instance, progress)) {
             Roles.superuser(connection, instance.settings);
             if (script != null && !script.isBlank()) {
                 progress.detail("post_bootstrap");
@@ -252,6 +251,26 @@ public final class Bootstrap {
         configuration.becomeOrdinary(instance);
         callbacks.call(instance.settings, Callbacks.Event.ON_START, MemberRole.PRIMARY);
         return TaskResult.success();
+    }
+
+    /// A failure discards the new data, so a slow server gets as long as for its start.
+    private static Connection firstLogin(PostgresInstance instance, TaskProgress progress)
+            throws SQLException, InterruptedException {
+        Duration timeout = instance.settings.startTimeout;
+        long end = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            try {
+                return TemporaryLogin.open(instance, instance.local().withTimeout(timeout));
+            } catch (SQLException e) {
+                if (!Sql.isLoginTimeout(e) || System.nanoTime() - end >= 0) {
+                    throw e;
+                }
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
+                progress.detail("the login timed out; trying again");
+            }
+        }
     }
 
     private static TaskResult.@Nullable Failed postCommand(PostgresInstance instance, String script)
