@@ -1,15 +1,12 @@
-# shellcheck shell=bash disable=SC2154 # sourced by dev/package-hosts, which sets the variables
+# shellcheck shell=bash disable=SC2034,SC2154 # sourced by dev/package-hosts, which shares the variables
 # The two-member sample with its voter, and what the units promise.
 
 say "Starting a member and the voter before their addresses exist"
 on "$proxy" install -o root -g postgres -m 640 /opt/tamada/examples/two-members-voter.yml /etc/tamada/voter.yml
 on "$proxy" sed -i "s/'#FIXME'/test-password/" /etc/tamada/voter.yml
-for host in 1 2; do
-    on "$host" install -o root -g postgres -m 640 /opt/tamada/examples/two-members.yml /etc/tamada/node.yml
-    programs=("$root"/usr/lib/postgresql/*/bin)
-    on "$host" sed -i -e "s/^name: .*/name: node$host/" -e "s/'10\.0\.0\.2:/'10.0.0.$((3 - host)):/" -e "s/ 10\.0\.0\.1:/ 10.0.0.$host:/" \
-        -e "s/'#FIXME'/test-password/" -e "s|^postgresql:|&\n  bin_dir: ${programs[0]#"$root"}|" /etc/tamada/node.yml
-done
+voters=(1 2 "$proxy")
+configure 1 two-members
+configure 2 two-members
 has_restarted() { [ "$(on "$1" systemctl show --value -p NRestarts "$2")" -gt 0 ]; }
 for late in 1:tamada "$proxy:tamada-raft-voter"; do
     host=${late%:*} unit=${late#*:}
