@@ -262,7 +262,7 @@ public final class Bootstrap {
             try {
                 return TemporaryLogin.open(instance, instance.local().withTimeout(timeout));
             } catch (SQLException e) {
-                if (!Sql.isLoginTimeout(e) || System.nanoTime() - end >= 0) {
+                if (!Sql.isTimeout(e) || System.nanoTime() - end >= 0) {
                     throw e;
                 }
                 if (Thread.interrupted()) {

@@ -11,7 +11,6 @@ import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.ConfigFiles;
 import java.io.IOException;
-import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -156,9 +155,7 @@ final class LoginTrial {
         try (Connection _ = Sql.open(target)) {
             return null;
         } catch (SQLException e) {
-            return Sql.isLoginTimeout(e) || e.getCause() instanceof SocketTimeoutException
-                    ? null
-                    : "no client could log in: " + Sql.problem(e);
+            return Sql.isTimeout(e) ? null : "no client could log in: " + Sql.problem(e);
         }
     }
 

@@ -7,6 +7,7 @@ import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.process.UnixSocketFactory;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -237,6 +238,11 @@ public final class Sql {
     /// The driver's `loginTimeout` has passed. It has no SQLSTATE of its own.
     public static boolean isLoginTimeout(SQLException e) {
         return GT.tr("Connection attempt timed out.").equals(e.getMessage());
+    }
+
+    /// Whether the login as a whole, or one read or connection attempt, has timed out.
+    public static boolean isTimeout(SQLException e) {
+        return isLoginTimeout(e) || e.getCause() instanceof SocketTimeoutException;
     }
 
     /// All connection slots are in use.
