@@ -215,8 +215,10 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         Address first =
                 settings.nodes().stream().min(Comparator.comparing(Address::toString)).orElse(self);
         if (self.equals(first)) {
-            founding = true;
             standAfter(FIRST_ELECTION_MILLIS, FIRST_ELECTION_SPREAD_MILLIS);
+            founding = true;
+            // The others may have elected a leader while this node was starting.
+            endFounding();
         }
     }
 
