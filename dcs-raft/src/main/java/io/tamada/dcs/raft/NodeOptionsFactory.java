@@ -66,8 +66,7 @@ final class NodeOptionsFactory {
         options.setDisruptorBufferSize(QUEUE);
         options.setMaxReplicatorInflightMsgs(64);
         options.setMaxElectionDelayMs(FORGOTTEN_READERS_MILLIS);
-        options.setElectionHeartbeatFactor(
-                (int) Math.max(1, timing.election().dividedBy(timing.heartbeat())));
+        options.setElectionHeartbeatFactor(timing.heartbeatsPerElection());
         return options;
     }
 

@@ -132,7 +132,14 @@ record RaftSettings(
             Duration spread,
             Duration heartbeat,
             Duration connection,
-            boolean given) {}
+            boolean given) {
+
+        /// The library takes the interval as this whole number. It must not be rounded down to two,
+        /// because a lost connection costs one heartbeat, and the next would be too late.
+        int heartbeatsPerElection() {
+            return Math.max(1, Math.round((float) election.toMillis() / heartbeat.toMillis()));
+        }
+    }
 
     /// Reads the section.
     ///

@@ -78,6 +78,17 @@ class RaftSettingsTest {
     }
 
     @Test
+    void everyElectionTimeoutHasThreeHeartbeatsUnlessMoreAreConfigured() {
+        for (int tenths = 5; tenths <= 35; tenths++) {
+            assertThat(settings("max_timeout", tenths / 10.0).timing().heartbeatsPerElection())
+                    .as("max_timeout of %d tenths", tenths)
+                    .isEqualTo(3);
+        }
+        assertThat(settings("append_entries_period", 0.1).timing().heartbeatsPerElection())
+                .isEqualTo(9);
+    }
+
+    @Test
     void whatIsWrongIsNamed() {
         refused("bind_addr", "bind_addr", "nowhere");
         refused("partner_addrs", "partner_addrs", List.of("a"));
