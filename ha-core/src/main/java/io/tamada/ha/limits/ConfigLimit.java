@@ -29,7 +29,7 @@ public final class ConfigLimit {
         Size now = size(after);
         return now.characters > Math.max(CHARACTERS_MAX, old.characters)
                         || now.values > Math.max(VALUES_MAX, old.values)
-                ? "The configuration would exceed %d characters or %d values"
+                ? "The configuration would exceed %d bytes or %d values"
                         .formatted(CHARACTERS_MAX, VALUES_MAX)
                 : null;
     }
@@ -54,12 +54,21 @@ public final class ConfigLimit {
                             .map(ConfigLimit::size)
                             .reduce(new Size(PUNCTUATION, 1), Size::plus);
             case Map.Entry<?, ?> entry ->
-                    size(entry.getValue())
-                            .plus(
-                                    new Size(
-                                            String.valueOf(entry.getKey()).length() + PUNCTUATION,
-                                            0));
-            case null, default -> new Size(String.valueOf(value).length() + PUNCTUATION, 1);
+                    size(entry.getValue()).plus(new Size(length(entry.getKey()), 0));
+            case null, default -> new Size(length(value), 1);
+        };
+    }
+
+    private static long length(@Nullable Object scalar) {
+        return String.valueOf(scalar).chars().mapToLong(ConfigLimit::escapedLength).sum()
+                + PUNCTUATION;
+    }
+
+    /// The DCS holds JSON in ASCII, as Patroni writes it.
+    private static int escapedLength(int character) {
+        return switch (character) {
+            case '"', '\\', '\n', '\r', '\t', '\b', '\f' -> 2;
+            default -> character >= ' ' && character <= '~' ? 1 : 6;
         };
     }
 }

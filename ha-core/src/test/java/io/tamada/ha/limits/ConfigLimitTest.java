@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.Collections;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ConfigLimitTest {
@@ -17,6 +18,18 @@ class ConfigLimitTest {
     @Test
     void fiveThousandAccessRulesFit() {
         assertThat(ConfigLimit.objection(ConfigDocument.EMPTY, withRules(5_000))).isNull();
+    }
+
+    @Test
+    void textCountsWithTheEscapesThatTheDcsStores() {
+        assertThat(objectionTo("e".repeat(490_000))).isNull();
+        assertThat(objectionTo("\"".repeat(260_000))).contains("exceed");
+        assertThat(objectionTo("€".repeat(80_000))).isNull();
+        assertThat(objectionTo("€".repeat(90_000))).contains("exceed");
+    }
+
+    private static @Nullable String objectionTo(String text) {
+        return ConfigLimit.objection(ConfigDocument.EMPTY, ConfigDocument.of(Map.of("x", text)));
     }
 
     @Test
