@@ -184,7 +184,7 @@ final class Procedure {
         all.put("/var/lib/tamada", machine.folder().toString());
         all.put("/var/lib/postgresql/tamada", machine.data().toString());
         all.put("/var/lib/postgresql", machine.folder().toString());
-        all.put("change-me", Account.OPERATOR.password());
+        all.put("#FIXME", Account.OPERATOR.password());
         all.putAll(meanings);
         String written =
                 all.keySet().stream()
