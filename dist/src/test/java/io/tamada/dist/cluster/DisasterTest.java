@@ -113,7 +113,7 @@ class DisasterTest {
     void twoOfThreeMachinesAreGoneForGood() throws Exception {
         Cluster cluster = sample();
         Member left = cluster.standbys().getFirst();
-        cluster.configure(Map.of("maximum_lag_on_failover", 12345));
+        changeConfiguration(cluster);
         Eventually.await("the row is there", () -> count(left).equals("1"));
         List<Member> lost = new ArrayList<>(cluster.members());
         lost.remove(left);
@@ -159,14 +159,19 @@ class DisasterTest {
     @Test
     void theEmbeddedDcsLosesItsData() throws Exception {
         Cluster cluster = sample();
-        cluster.configure(Map.of("maximum_lag_on_failover", 12345));
-        awaitConfiguration(cluster);
+        changeConfiguration(cluster);
+        Member former = cluster.awaitPrimary();
+        List<Member> others = cluster.standbys();
         Member[] all = primaryFirst(cluster);
         cluster.members().forEach(Member::killHost);
 
         Procedure way = new Procedure("disaster-recovery.md", "The DCS lost its data");
-        for (String step : List.of("stop", "rm", "start")) {
-            way.runNext(step, all);
+        way.runNext("stop", all);
+        way.runNext("rm", all);
+        way.runNext("start", former);
+        Eventually.await("it can be read", PATIENCE, () -> count(former).equals("1"));
+        for (Member other : others) {
+            other.start();
         }
         way.ends();
 
@@ -176,7 +181,7 @@ class DisasterTest {
     @Test
     void aRestoredDcsNamesAMemberThatNoLongerLeads() throws Exception {
         Cluster cluster = sample();
-        cluster.configure(Map.of("maximum_lag_on_failover", 12345));
+        changeConfiguration(cluster);
         Member stale = cluster.awaitPrimary();
         cluster.members().forEach(Member::killHost);
         for (Member member : cluster.members()) {
@@ -210,7 +215,7 @@ class DisasterTest {
     @Test
     void theSampleIsRestoredFromABackup() throws Exception {
         Cluster cluster = started(archiving(sampleSettings()));
-        cluster.configure(Map.of("maximum_lag_on_failover", 12345));
+        changeConfiguration(cluster);
         Member first = cluster.awaitPrimary();
         List<Member> others = cluster.standbys();
         Member[] leaderLast = List.of(primaryFirst(cluster)).reversed().toArray(Member[]::new);
@@ -247,7 +252,7 @@ class DisasterTest {
         cluster.start();
         cluster.awaitHealthy();
         cluster.awaitPrimary().query("CREATE TABLE kept AS SELECT 1 AS n");
-        cluster.configure(Map.of("maximum_lag_on_failover", 12345));
+        changeConfiguration(cluster);
         theStoreIsEmpty(cluster, store);
         theStoreIsEmptyAndAllMachinesWereDown(cluster, store);
         allDataIsLost(cluster);
@@ -319,6 +324,18 @@ class DisasterTest {
         Verdicts.awaitRecovery(cluster);
         awaitConfiguration(cluster);
         assertThat(count(cluster.awaitPrimary())).isEqualTo("1");
+    }
+
+    /// Returns when every member has saved the change.
+    private static void changeConfiguration(Cluster cluster) throws IOException {
+        cluster.configure(Map.of("maximum_lag_on_failover", 12345));
+        for (Member member : cluster.members()) {
+            Path saved = member.data().resolve("patroni.dynamic.json");
+            Eventually.await(
+                    member.name() + " has saved it",
+                    PATIENCE,
+                    () -> Files.readString(saved).contains("12345"));
+        }
     }
 
     private static void awaitConfiguration(Cluster cluster) {
