@@ -36,15 +36,27 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     private final InputNames names;
     private final ProgressListener progress;
     private final TimeSource time;
+    private final Duration connectTimeout;
     private final HttpLine client;
 
     public HttpMemberApi(
             RestAccess access, InputNames names, ProgressListener progress, TimeSource time) {
+        this(access, names, progress, time, CONNECT_TIMEOUT);
+    }
+
+    /// @param connectTimeout includes the TLS handshake
+    HttpMemberApi(
+            RestAccess access,
+            InputNames names,
+            ProgressListener progress,
+            TimeSource time,
+            Duration connectTimeout) {
         this.access = access;
         this.names = names;
         this.progress = progress;
         this.time = time;
-        this.client = new HttpLine(Tls.context(access), CONNECT_TIMEOUT);
+        this.connectTimeout = connectTimeout;
+        this.client = new HttpLine(Tls.context(access), connectTimeout);
     }
 
     @Override
@@ -92,7 +104,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             request =
                     request(
                             recipient,
-                            UrlHost.askable(URI.create(url), CONNECT_TIMEOUT),
+                            UrlHost.askable(URI.create(url), connectTimeout),
                             method,
                             path,
                             body);
@@ -207,7 +219,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             case HttpConnectTimeoutException _ ->
                     new RestReply.Unreachable(
                             "could not connect to %s within %d seconds"
-                                    .formatted(where, CONNECT_TIMEOUT.toSeconds()));
+                                    .formatted(where, connectTimeout.toSeconds()));
             case ConnectException e when e.getCause() instanceof UnresolvedAddressException ->
                     new RestReply.Unreachable(uri.getHost() + ": unknown host");
             case ConnectException _ -> new RestReply.Unreachable(where + ": connection refused");

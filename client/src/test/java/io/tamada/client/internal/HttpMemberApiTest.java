@@ -57,7 +57,7 @@ class HttpMemberApiTest {
             String method, RestAccess access, @Nullable String url, Duration timeout) {
         try (HttpMemberApi api =
                 new HttpMemberApi(
-                        access, InputNames.API, ProgressListener.NONE, new SystemTime())) {
+                        access, InputNames.API, ProgressListener.NONE, new SystemTime(), LONG)) {
             return api.call(member(url), method, "restart", Map.of("a", 1), timeout);
         }
     }
