@@ -14,6 +14,7 @@ import io.tamada.simulator.world.World;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -149,11 +150,17 @@ public final class Judgement {
     /// Describes the first acknowledged commits that the WAL up to this position lacks; null if it
     /// has all.
     @Nullable String missingFrom(Branch branch, long position) {
+        return missingFrom(branch, position, Map.of());
+    }
+
+    /// @param limits the positions beyond which the commits of these branches are not expected
+    @Nullable String missingFrom(Branch branch, long position, Map<Branch, Long> limits) {
         for (Branch b : acknowledged) {
             long reach = branch.reachInto(b, position);
-            if (b.acknowledgedUpTo() > reach) {
+            long expected = Math.min(b.acknowledgedUpTo(), limits.getOrDefault(b, Long.MAX_VALUE));
+            if (expected > reach) {
                 return "acknowledged commits up to "
-                        + b.acknowledgedUpTo()
+                        + expected
                         + " on "
                         + b
                         + ", where it has "
