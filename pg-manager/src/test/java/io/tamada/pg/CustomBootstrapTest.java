@@ -69,7 +69,7 @@ class CustomBootstrapTest {
     }
 
     private Map<String, ?> archiving(Path archive, int connections) {
-        String part = archive + "/part";
+        String part = archive + "/%f.part";
         return Map.of(
                 "unix_socket_directories",
                 folder.toString(),

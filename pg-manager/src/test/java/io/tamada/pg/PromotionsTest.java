@@ -45,7 +45,8 @@ class PromotionsTest extends ServerFixture {
         return Files.createDirectories(folder.resolve("archive"));
     }
 
-    /// With the archive command of PostgreSQL's manual, which never overwrites a file.
+    /// The command never overwrites a file. Each file has its own temporary name, because the agent
+    /// delivers a placeholder while the server's archiver runs.
     private Map<String, Object> archiving() throws IOException {
         return Map.of(
                 "parameters",
@@ -56,7 +57,7 @@ class PromotionsTest extends ServerFixture {
                                 "archive_mode",
                                 "on",
                                 "archive_command",
-                                "test ! -f A/%f && cp %p A/tmp && mv A/tmp A/%f"
+                                "test ! -f A/%f && cp %p A/%f.tmp && mv A/%f.tmp A/%f"
                                         .replace("A/", archive() + "/"))),
                 "recovery_conf",
                 Map.of("restore_command", "cp " + archive() + "/%f %p"));
