@@ -69,9 +69,8 @@ class HostFaultSweepTest {
     }
 
     @Test
-    void aStartAfterACrash()
-            throws Exception { // The agent's restarts below must fit into the lease, also on a
-        // busy host.
+    void aStartAfterACrash() throws Exception {
+        // The agent's restarts below must fit into the lease, also on a busy host.
         cluster.configure(Map.of("ttl", 90));
         sweep(
                 () -> {
@@ -109,14 +108,29 @@ class HostFaultSweepTest {
     @Test
     void aPromotion() throws Exception {
         sweep(
-                () -> cluster.standbys().getFirst(),
+                () -> {
+                    // After a failed promotion, every switchover to it is refused for one ttl.
+                    Member candidate = cluster.standbys().getFirst();
+                    Eventually.await(
+                            "it may be promoted",
+                            Cluster.TIMEOUT,
+                            () ->
+                                    candidate
+                                            .rest()
+                                            .json("/patroni")
+                                            .at("tamada", "promotion_obstacles")
+                                            .items()
+                                            .isEmpty());
+                    return candidate;
+                },
                 candidate -> {
+                    int logged = candidate.log().length();
                     try {
                         switchOverTo(candidate);
                     } catch (IOException e) {
                         // A candidate gives the lease back after three attempts, and the other
                         // member leads again.
-                        assertThat(candidate.log())
+                        assertThat(candidate.log().substring(logged))
                                 .as(e.toString())
                                 .contains("promotion failed 3 times");
                     }
