@@ -231,9 +231,14 @@ require_browser() {
         say "Chromium and its driver could not be installed (Debian: chromium, chromium-driver); the tests of the console are skipped." >&2
 }
 
-# Fetches the package lists, which dev/servers/install needs. Only root can do this.
+# Fetches the package lists, which dev/servers/install needs. Only root can do this. Lists that are older than a day are fetched
+# again, because they may name an outdated minor release of PostgreSQL. Every update writes to the directory `partial`.
 require_package_lists() {
-    ! command -v apt-cache >/dev/null || apt-cache show etcd-server >/dev/null 2>&1 || apt-get -qq update >&2 || true
+    command -v apt-cache >/dev/null || return 0
+    if ! apt-cache show etcd-server >/dev/null 2>&1 ||
+        [[ $(id -u) = 0 && -z $(find /var/lib/apt/lists/partial -maxdepth 0 -mtime -1 2>/dev/null) ]]; then
+        apt-get -qq update >&2 || true
+    fi
 }
 
 find_postgresql() {
