@@ -46,7 +46,7 @@ final class AgentSurvey {
 
         List<MemberStatus> seeds = seeds();
         List<ConfigDocument> answers =
-                MemberFacts.concurrently(seeds, seed -> get(seed, "patroni"));
+                api.getAll(seeds, "patroni", TIMEOUT).stream().map(AgentSurvey::document).toList();
         Map<String, MemberStatus> known = new LinkedHashMap<>();
         for (int i = 0; i < seeds.size(); i++) {
             if (isOfCluster(answers.get(i))
@@ -173,11 +173,14 @@ final class AgentSurvey {
         return cluster.name().equals(status.at("patroni", "scope"));
     }
 
-    /// Returns an empty document if there is no valid response.
     private ConfigDocument get(MemberStatus member, String path) {
+        return document(api.call(member, "GET", path, null, TIMEOUT));
+    }
+
+    /// Returns an empty document if there is no valid response.
+    private static ConfigDocument document(RestReply reply) {
         try {
-            return api.call(member, "GET", path, null, TIMEOUT)
-                            instanceof RestReply.Answered(_, String body)
+            return reply instanceof RestReply.Answered(_, String body)
                     ? ConfigDocument.of(Json.parseObject(body))
                     : ConfigDocument.EMPTY;
         } catch (JsonException _) {

@@ -52,17 +52,17 @@ public record ClusterAccess(
     public ClusterHealth health(GroupView group) {
         return ClusterHealth.of(
                 HealthFacts.collect(
-                        dcs.name(),
-                        group.view(),
-                        group.settings(),
-                        group.fromDcs(),
-                        (members, path) ->
-                                MemberFacts.concurrently(members, member -> report(member, path))),
+                        dcs.name(), group.view(), group.settings(), group.fromDcs(), this::reports),
                 group.fromDcs() ? dcs.voters() : null);
     }
 
-    private MemberReport report(MemberStatus member, String path) {
-        RestReply reply = api.call(member, "GET", path, null, REPORT_TIMEOUT);
+    private List<MemberReport> reports(List<MemberStatus> members, String path) {
+        return api.getAll(members, path, REPORT_TIMEOUT).stream()
+                .map(ClusterAccess::report)
+                .toList();
+    }
+
+    private static MemberReport report(RestReply reply) {
         return reply instanceof RestReply.Answered(_, String body)
                 ? MemberReport.parse(body)
                 : MemberReport.unreachable(reply.details());

@@ -2,6 +2,8 @@ package io.tamada.client.internal;
 
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Requests to the REST API of members.
@@ -28,5 +30,18 @@ public interface MemberApi {
 
     default RestReply get(MemberStatus member, @Nullable String path) {
         return call(member, "GET", path, null, SHORT);
+    }
+
+    /// Asks all members at once, and once more if none responds in time. The first requests of a
+    /// process also load its HTTP client, which can use up a short timeout on a busy host.
+    ///
+    /// @return the replies in the order of the members
+    default List<RestReply> getAll(List<MemberStatus> members, String path, Duration timeout) {
+        Function<MemberStatus, RestReply> get = member -> call(member, "GET", path, null, timeout);
+        List<RestReply> replies = MemberFacts.concurrently(members, get);
+        boolean silence =
+                replies.stream().noneMatch(RestReply.Answered.class::isInstance)
+                        && replies.stream().anyMatch(RestReply.NoResponse.class::isInstance);
+        return silence ? MemberFacts.concurrently(members, get) : replies;
     }
 }

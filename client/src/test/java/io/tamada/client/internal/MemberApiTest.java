@@ -1,0 +1,49 @@
+package io.tamada.client.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class MemberApiTest {
+
+    private static final RestReply WELL = new RestReply.Answered(200, "{}");
+    private static final RestReply LATE = new RestReply.NoResponse("timeout");
+    private static final RestReply REFUSED = new RestReply.Unreachable("connection refused");
+
+    /// Asks two members that give these replies, one for each request.
+    private static List<RestReply> getAll(List<RestReply> a, List<RestReply> b) {
+        Map<String, Queue<RestReply>> replies =
+                Map.of("a", new ArrayDeque<>(a), "b", new ArrayDeque<>(b));
+        MemberApi api = (member, _, _, _, _) -> replies.get(member.name().value()).remove();
+        List<MemberStatus> members =
+                Stream.of("a", "b")
+                        .map(n -> MemberStatus.builder(MemberName.of(n)).build())
+                        .toList();
+        return api.getAll(members, "health", Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aSlowStartOfTheClientDoesNotMakeTheMembersUnreachable() {
+        assertThat(getAll(List.of(LATE, WELL), List.of(REFUSED, REFUSED)))
+                .containsExactly(WELL, REFUSED);
+    }
+
+    @Test
+    void silentMembersAreAskedTwiceAtMost() {
+        assertThat(getAll(List.of(LATE, LATE, WELL), List.of(LATE, LATE, WELL)))
+                .containsExactly(LATE, LATE);
+    }
+
+    @Test
+    void aLostHostCostsOneTimeout() {
+        assertThat(getAll(List.of(WELL, WELL), List.of(LATE, WELL))).containsExactly(WELL, LATE);
+    }
+}
