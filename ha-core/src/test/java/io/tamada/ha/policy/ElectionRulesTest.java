@@ -167,6 +167,35 @@ class ElectionRulesTest {
         race().config("failsafe_mode", true).failsafe("b").turn().goes(Rule.NOT_IN_FAILSAFE);
     }
 
+    /// `/sync` names this member, and the failsafe list does not.
+    private static Given unlistedVoter() {
+        return race().config("failsafe_mode", true)
+                .config("synchronous_mode", true)
+                .sync("b", "a", 0)
+                .failsafe("b", "c");
+    }
+
+    private static Turn afterOneTtl(Given member) {
+        return member.turn()
+                .goes(Rule.NOT_IN_FAILSAFE)
+                .after()
+                .later(Duration.ofSeconds(30))
+                .turn();
+    }
+
+    @Test
+    void an_unlisted_synchronous_member_races_last_if_all_listed_members_are_standbys() {
+        afterOneTtl(unlistedVoter()).passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void an_unlisted_member_stays_out_beside_a_primary_or_without_the_proof_of_sync() {
+        afterOneTtl(unlistedVoter().peer("c", primaryAt(1000))).ends(Rule.NOT_IN_FAILSAFE);
+        afterOneTtl(unlistedVoter().failsafe("b", "c", "d")).ends(Rule.NOT_IN_FAILSAFE);
+        afterOneTtl(unlistedVoter().sync("b", "c", 0)).ends(Rule.NOT_IN_FAILSAFE);
+        afterOneTtl(unlistedVoter().config("synchronous_mode", false)).ends(Rule.NOT_IN_FAILSAFE);
+    }
+
     private static Given raceWithoutCInTheList() {
         return race().config("failsafe_mode", true).failsafe("a", "b");
     }

@@ -56,6 +56,8 @@ public final class Mutants {
                     "it needs a nofailover voter that is ahead; SweepTest catches it",
                     "unreachable-has-stopped",
                     "it needs a primary that runs by consent beside a lone candidate; RelaxedRulesTest catches it",
+                    "sync-replaces-failsafe",
+                    "it needs a strict primary that has lost its last standby and the DCS; RelaxedRulesTest catches it",
                     "votes-with-old-position",
                     "it needs an agent that is frozen across a loss; SweepTest catches it");
 

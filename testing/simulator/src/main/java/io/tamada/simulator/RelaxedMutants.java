@@ -58,6 +58,17 @@ final class RelaxedMutants {
                                 o.viewOrEmpty().isLeaderless()
                                         ? Lies.view(o, b -> b.failsafe(allStopped(b.build())))
                                         : o),
+                PolicyMutant.seeing(
+                        "sync-replaces-failsafe",
+                        "a member that /sync names races outside the failsafe list without hearing the listed members",
+                        o ->
+                                o.viewOrEmpty().isLeaderless()
+                                                && o.viewOrEmpty()
+                                                        .sync()
+                                                        .value()
+                                                        .includes(o.me().name())
+                                        ? Lies.without(o, "failsafe_mode")
+                                        : o),
                 new Variant() {
                     @Override
                     public String name() {

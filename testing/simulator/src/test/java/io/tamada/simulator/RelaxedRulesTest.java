@@ -2,6 +2,7 @@ package io.tamada.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.policy.Rule;
 import io.tamada.simulator.fault.Fault;
@@ -79,6 +80,90 @@ class RelaxedRulesTest {
         assertThat(s.primary()).isEqualTo("a");
         assertThat(s.broken()).isEmpty();
         assertThat(leadsAgainByConsent(Mutants.named("unreachable-has-stopped")).broken())
+                .contains("OneWritablePrimary");
+    }
+
+    private static boolean isListed(Scenario s, String member) {
+        return s.dcs().failsafe().value().includes(MemberName.of(member));
+    }
+
+    /// `b` wins after the loss of `a` and writes a failsafe list without it, but does not promote.
+    /// `a` returns with WAL that nobody has confirmed, and `c` streams that from it. `c` is
+    /// `nofailover`, but still a voter because it has stood in for `b`.
+    @Test
+    void aFormerLeaderThatAFailedSuccessorHasUnlistedTakesOver() {
+        for (Object failsafe : List.of(true, "quorum")) {
+            Scenario s =
+                    Scenario.of(
+                            Variant.PRODUCTION,
+                            Scenario.setup(
+                                    MEMBERS,
+                                    Map.of(
+                                            "synchronous_mode",
+                                            "quorum",
+                                            "synchronous_mode_strict",
+                                            true,
+                                            "failsafe_mode",
+                                            failsafe),
+                                    Map.of("c", new Tags(Map.of("nofailover", true))),
+                                    true));
+            s.happens(new Fault.StopStreaming("b"));
+            s.passTtls(2);
+            s.ends(new Fault.StopStreaming("b"));
+            s.await("two voters", () -> s.dcs().sync().value().standbys().size() == 2);
+            s.happens(new Fault.FreezeAgent("a"));
+            s.pass(Duration.ofSeconds(2));
+            s.happens(new Fault.StopStreaming("b"), new Fault.StopStreaming("c"));
+            s.pass(Duration.ofSeconds(3));
+            s.happens(new Fault.PowerOff("a"));
+            s.pass(Duration.ofSeconds(1));
+            s.ends(new Fault.StopStreaming("b"), new Fault.StopStreaming("c"));
+            s.awaitDecision("b", Rule.WIN_RACE);
+            s.happens(new Fault.FreezeAgent("c"));
+            s.await("a list without a", () -> !isListed(s, "a"));
+            s.happens(new Fault.FreezeAgent("b"));
+            s.passTtls(2);
+            s.ends(new Fault.PowerOff("a"), new Fault.FreezeAgent("a"), new Fault.FreezeAgent("c"));
+            s.await("c to pass b", () -> s.data("c").position() > s.data("b").position());
+
+            s.ends(new Fault.FreezeAgent("b"));
+            s.passTtls(3);
+
+            assertThat(s.primary()).isEqualTo("a");
+            assertThat(s.isWrittenToSoon()).isTrue();
+            assertThat(s.broken()).isEmpty();
+        }
+    }
+
+    /// `b` has left the failsafe list but not `/sync`. It returns while `a` runs without the DCS.
+    private static Scenario unlistedBesideAPrimary(Variant variant) {
+        Map<String, Object> settings =
+                Map.of(
+                        "synchronous_mode",
+                        true,
+                        "synchronous_mode_strict",
+                        true,
+                        "failsafe_mode",
+                        true);
+        Scenario s =
+                Scenario.of(variant, Scenario.setup(List.of("a", "b"), settings, Map.of(), true));
+        s.happens(new Fault.PowerOff("b"));
+        s.await("a list without b", () -> !isListed(s, "b"));
+        s.pass(Duration.ofSeconds(1));
+        assertThat(s.dcs().sync().value().includes(MemberName.of("b"))).isTrue();
+        s.happens(new Fault.Isolate("a", false));
+        s.ends(new Fault.PowerOff("b"));
+        s.passTtls(4);
+        return s;
+    }
+
+    @Test
+    void anUnlistedMemberWaitsForEveryListedOne() {
+        Scenario s = unlistedBesideAPrimary(Variant.PRODUCTION);
+        assertThat(s.decisions("b", Rule.ASK_FAILSAFE_MEMBERS)).isNotEmpty();
+        assertThat(s.leaseHolder()).isNull();
+        assertThat(s.broken()).isEmpty();
+        assertThat(unlistedBesideAPrimary(Mutants.named("sync-replaces-failsafe")).broken())
                 .contains("OneWritablePrimary");
     }
 

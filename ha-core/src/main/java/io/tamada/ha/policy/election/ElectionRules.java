@@ -6,6 +6,7 @@ import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Versioned;
@@ -24,6 +25,7 @@ import io.tamada.ha.policy.standby.StandbyState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for a cluster without a leader: acquire the lease, or leave it to a better candidate.
@@ -128,8 +130,9 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         if (storage != null) {
             return d.hold(Rule.NO_RACE_WITHOUT_STORAGE, storage.problem());
         }
-        if (Candidates.eligibility(d, view).isOutOfFailsafe(d.me())) {
-            return d.hold(Rule.NOT_IN_FAILSAFE);
+        Decision unlisted = unlisted(view);
+        if (unlisted != null) {
+            return unlisted;
         }
         boolean manual = request instanceof FailoverRequest.Failover && iAmAskedFor;
         if (Candidates.syncActive(d, view)
@@ -139,6 +142,34 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
             return d.hold(Rule.NOT_SYNCHRONOUS, view.sync().value().standbys());
         }
         return null;
+    }
+
+    /// A member outside the failsafe list cannot know whether a primary runs by consent. But
+    /// `/sync` may leave it as the only candidate, so it races once the listed members have had one
+    /// ttl, if all of them respond as standbys.
+    private @Nullable Decision unlisted(ClusterView view) {
+        if (!Candidates.eligibility(d, view).isOutOfFailsafe(d.me())) {
+            return null;
+        }
+        if (!Candidates.syncActive(d, view)
+                || !view.sync().value().includes(d.me())
+                || !d.raceLasts(d.ttl())) {
+            return d.hold(Rule.NOT_IN_FAILSAFE);
+        }
+        List<Peer> listed =
+                Candidates.allKnownPeers(d, view).values().stream()
+                        .filter(p -> view.failsafe().value().includes(p.name()))
+                        .toList();
+        return d.firstIfAny(
+                () -> d.askMissing(Rule.ASK_FAILSAFE_MEMBERS, listed),
+                () ->
+                        listed.stream().allMatch(this::isStandby)
+                                ? null
+                                : d.hold(Rule.NOT_IN_FAILSAFE));
+    }
+
+    private boolean isStandby(Peer peer) {
+        return d.answerOf(peer.name()) instanceof PeerAnswer.Answered a && a.inRecovery();
     }
 
     /// Whether this member is the former leader and the requested successor has not taken over. In
