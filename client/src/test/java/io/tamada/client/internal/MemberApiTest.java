@@ -7,7 +7,6 @@ import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -20,9 +19,9 @@ class MemberApiTest {
 
     /// Asks two members that give these replies, one for each request.
     private static List<RestReply> getAll(List<RestReply> a, List<RestReply> b) {
-        Map<String, Queue<RestReply>> replies =
-                Map.of("a", new ArrayDeque<>(a), "b", new ArrayDeque<>(b));
-        MemberApi api = (member, _, _, _, _) -> replies.get(member.name().value()).remove();
+        Queue<RestReply> ofA = new ArrayDeque<>(a);
+        Queue<RestReply> ofB = new ArrayDeque<>(b);
+        MemberApi api = (m, _, _, _, _) -> (m.name().value().equals("a") ? ofA : ofB).remove();
         List<MemberStatus> members =
                 Stream.of("a", "b")
                         .map(n -> MemberStatus.builder(MemberName.of(n)).build())
