@@ -9,12 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The directory of segments that form the log. Not thread-safe.
 ///
 /// Segments are named after their first index, and each continues the previous one. A segment that
 /// restarts the log, after a snapshot was installed, makes all earlier ones obsolete. They are
 /// deleted when it is found.
+///
+/// Entries that are discarded from the start stay readable until the next ones are. The consensus
+/// library checks that an entry exists and then reads it without a lock, so a snapshot can come
+/// between the two, and the library stops the node if the entry is gone.
 final class SegmentFiles {
 
     private static final String SUFFIX = ".log";
@@ -22,6 +27,10 @@ final class SegmentFiles {
     private final Path directory;
     private final int segmentBytes;
     private final List<Segment> segments = new ArrayList<>();
+
+    /// Deleted, but still open.
+    private final List<Segment> discarded = new ArrayList<>();
+
     private long firstIndex = 1;
 
     SegmentFiles(Path directory, int segmentBytes) {
@@ -106,12 +115,29 @@ final class SegmentFiles {
         return lastIndex() < firstIndex;
     }
 
+    /// Whether [#read] has this entry, which may be before [#firstIndex].
+    boolean isReadable(long index) {
+        return segmentOf(index) != null;
+    }
+
     byte[] read(long index) throws IOException {
-        int at = segments.size() - 1;
-        while (segments.get(at).firstIndex() > index) {
-            at--;
+        Segment segment = segmentOf(index);
+        if (segment == null) {
+            throw new CorruptLogException("the log has no entry " + index);
         }
-        return segments.get(at).read(index);
+        return segment.read(index);
+    }
+
+    private @Nullable Segment segmentOf(long index) {
+        if (segments.isEmpty()) {
+            return null;
+        }
+        for (Segment segment : index < segments.getFirst().firstIndex() ? discarded : segments) {
+            if (segment.firstIndex() <= index && index <= segment.lastIndex()) {
+                return segment;
+            }
+        }
+        return null;
     }
 
     /// Appends entries from an index on; they are on disk after [#sync].
@@ -142,9 +168,7 @@ final class SegmentFiles {
             startAnew(firstKept);
             return;
         }
-        while (segments.size() > 1 && segments.getFirst().lastIndex() < firstKept) {
-            deleteSegment(0);
-        }
+        discardSegmentsBefore(firstKept);
         firstIndex = Math.max(firstIndex, firstKept);
     }
 
@@ -166,10 +190,16 @@ final class SegmentFiles {
             truncateAfter(nextIndex - 1);
         }
         create(nextIndex, false);
-        while (segments.size() > 1) {
-            deleteSegment(0);
-        }
+        discardSegmentsBefore(nextIndex);
         firstIndex = nextIndex;
+    }
+
+    private void discardSegmentsBefore(long firstKept) throws IOException {
+        closeAll(discarded);
+        while (segments.size() > 1 && segments.get(1).firstIndex() <= firstKept) {
+            discarded.add(segments.removeFirst());
+            deleteFile(discarded.getLast());
+        }
     }
 
     private void create(long index, boolean continues) throws IOException {
@@ -184,6 +214,10 @@ final class SegmentFiles {
     private void deleteSegment(int at) throws IOException {
         Segment segment = segments.remove(at);
         segment.close();
+        deleteFile(segment);
+    }
+
+    private void deleteFile(Segment segment) throws IOException {
         Files.deleteIfExists(segment.path());
         syncDirectory();
     }
@@ -193,13 +227,18 @@ final class SegmentFiles {
     }
 
     void close() {
-        for (Segment segment : segments) {
+        closeAll(segments);
+        closeAll(discarded);
+    }
+
+    private static void closeAll(List<Segment> open) {
+        for (Segment segment : open) {
             try {
                 segment.close();
             } catch (IOException _) {
                 // Everything acknowledged has been synced.
             }
         }
-        segments.clear();
+        open.clear();
     }
 }

@@ -130,7 +130,7 @@ public final class SegmentLog implements LogStorage {
     @Override
     public @Nullable LogEntry getEntry(long index) {
         synchronized (lock) {
-            if (index < files.firstIndex() || index > files.lastIndex()) {
+            if (!files.isReadable(index)) {
                 return null;
             }
             try {
