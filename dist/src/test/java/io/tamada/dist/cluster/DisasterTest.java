@@ -215,6 +215,7 @@ class DisasterTest {
     @Test
     void theSampleIsRestoredFromABackup() throws Exception {
         Cluster cluster = started(archiving(sampleSettings()));
+        createArchive(cluster);
         changeConfiguration(cluster);
         Member first = cluster.awaitPrimary();
         List<Member> others = cluster.standbys();
@@ -251,6 +252,7 @@ class DisasterTest {
         Cluster cluster = archiving(clusters.in(folder).members(2).dcs(Dcs.etcd(store.port())));
         cluster.start();
         cluster.awaitHealthy();
+        createArchive(cluster);
         cluster.awaitPrimary().query("CREATE TABLE kept AS SELECT 1 AS n");
         changeConfiguration(cluster);
         theStoreIsEmpty(cluster, store);
@@ -290,6 +292,24 @@ class DisasterTest {
                             .formatted(folder, member.folder(), member.postgresPort()));
         }
         return cluster;
+    }
+
+    /// Until the stanza exists, archiving fails and raises alarms.
+    private void createArchive(Cluster cluster) throws Exception {
+        Member primary = cluster.awaitPrimary();
+        pgbackrest(primary, "stanza-create");
+        pgbackrest(primary, "check");
+    }
+
+    private void pgbackrest(Member member, String command) throws Exception {
+        Map<String, String> environment =
+                Map.of(
+                        "PGBACKREST_CONFIG",
+                        folder.resolve(member.name() + ".conf").toString(),
+                        "PGPASSWORD",
+                        Account.SUPERUSER.password());
+        Path program = Programs.unpacked("pgbackrest", "usr/bin/pgbackrest");
+        new Shell(folder, environment).run(program, "--stanza=demo", command);
     }
 
     private void theStoreIsEmpty(Cluster cluster, EtcdServer store) throws Exception {
@@ -347,17 +367,7 @@ class DisasterTest {
 
     /// Returns the time just before the deletion.
     private String backUpAndDeleteTheRows(Member first) throws Exception {
-        Shell backup =
-                new Shell(
-                        folder,
-                        Map.of(
-                                "PGBACKREST_CONFIG",
-                                folder.resolve(first.name() + ".conf").toString(),
-                                "PGPASSWORD",
-                                Account.SUPERUSER.password()));
-        Path program = Programs.unpacked("pgbackrest", "usr/bin/pgbackrest");
-        backup.run(program, "--stanza=demo", "stanza-create");
-        backup.run(program, "--stanza=demo", "backup");
+        pgbackrest(first, "backup");
         first.query("INSERT INTO kept VALUES (2)");
         // pgBackRest knows to the second when a backup has ended.
         String time = first.query("SELECT clock_timestamp() FROM pg_sleep(1)");
