@@ -246,7 +246,9 @@ class DisasterTest {
                 .toArray(Member[]::new);
     }
 
+    /// Three disasters in a row, so it needs more time than the others.
     @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void theStoreLosesItsDataAndThenEverybodyDoes() throws Exception {
         EtcdServer store = clusters.etcd(folder);
         Cluster cluster = archiving(clusters.in(folder).members(2).dcs(Dcs.etcd(store.port())));
