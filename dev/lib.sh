@@ -215,11 +215,6 @@ require_etcd() {
         fail "etcd is missing. Install it (Debian: apt install etcd-server)."
 }
 
-# Unpacks a server of dev/servers unless it is up to date. Call `require_etcd` first, which sets TAMADA_SERVERS.
-require_server() {
-    TAMADA_SERVERS=$TAMADA_SERVERS "$repository/dev/servers/install" "$1" || fail "$1 is not available; see dev/servers/$1.recipe"
-}
-
 # Sets `clock` to the path of libfaketime, which steps the wall clock of a process. Empty if it is unavailable: no clock is
 # stepped.
 require_clock() {
