@@ -56,7 +56,7 @@
     <module>testing/simulator</module>
     <module>testing/benchmarks</module>
     <module>testing/harness</module>
-    <module>dev</module>
+    <module>testing/tools</module>
     <module>examples/backends</module>
     <module>examples/jdbc-pool</module>
     <module>examples/jdbc-spring-boot</module>

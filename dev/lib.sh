@@ -65,17 +65,17 @@ is_built() { [ -x dist/target/tamada/bin/tamada ] && [ -r "$build_stamp" ] && [ 
 # sources: prints a checksum of the build's inputs. Timestamps would miss deleted files, and new files with an old timestamp.
 sources() {
     find . \( -name .git -o -name target -o -path '*/src/test' \) -prune -o \
-        -type f \( -path '*/src/main*' -o -path './dev/*/*.java' -o -name pom.xml -o -path ./LICENSE -o -path './docs/*' -o -path ./README.md -o -path ./CHANGELOG.md -o -path ./CONTRIBUTING.md \) -print0 | LC_ALL=C sort -z | xargs -0 cksum | cksum
+        -type f \( -path '*/src/main*' -o -name pom.xml -o -path ./LICENSE -o -path './docs/*' -o -path ./README.md -o -path ./CHANGELOG.md -o -path ./CONTRIBUTING.md \) -print0 | LC_ALL=C sort -z | xargs -0 cksum | cksum
 }
 
 # source_files: prints the paths of all files of the source tree, which may be a copy without Git.
 source_files() { find . \( -name .git -o -name target -o -name .idea -o -name '*.log' \) -prune -o -type f -printf '%P\n' | LC_ALL=C sort; }
 
-# copy_tools DIRECTORY: copies the classes of the programs in dev/, and their dependencies that are not in the distribution's
+# copy_tools DIRECTORY: copies the classes of testing/tools, and their dependencies that are not in the distribution's
 # lib/.
 copy_tools() {
     mkdir -p "$1"
-    cp -r "$repository"/testing/{harness,testkit}/target/classes/io "$repository"/dev/target/classes/demo "$1"
+    cp -r "$repository"/testing/{tools,harness,testkit}/target/classes/io "$1"
 }
 
 # run_with_two_versions CLASS ARGUMENT...: runs a tool on a copy of the distribution, with the installed and a newer PostgreSQL.

@@ -50,7 +50,7 @@ class HygieneTest {
                             "pg-manager/src/",
                             "polls processes and files that tell nobody when they change"),
                     Map.entry("jdbc/src/main/", "runs on Java 17, without the core and its clocks"),
-                    Map.entry("dev/", "programs that watch a cluster from outside"),
+                    Map.entry("testing/tools/", "programs that watch a cluster from outside"),
                     Map.entry("examples/", "programs of strangers, who have no ports for clocks"));
 
     /// With a `#` right before it, it is what a generated configuration leaves to its reader.
@@ -100,7 +100,8 @@ class HygieneTest {
         for (Path file : SourceTree.files(SourceTree.TOP, name -> name.endsWith(".java"))) {
             String name = SourceTree.name(file);
             if (name.contains("/src/main/")
-                    && !name.matches("(jdbc|testing/(harness|simulator|testkit)|examples)\\b.*")) {
+                    && !name.matches(
+                            "(jdbc|testing/(harness|simulator|testkit|tools)|examples)\\b.*")) {
                 String code = SourceTree.withoutComments(SourceTree.text(file));
                 if (!code.contains("getMessage() == null")) {
                     found.addAll(matches(file, code, MESSAGE_IN_TEXT));

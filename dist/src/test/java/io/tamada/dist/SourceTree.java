@@ -28,7 +28,8 @@ final class SourceTree {
     /// development tools.
     static List<Module> modules() {
         return Pom.read(TOP).texts("modules", "module").stream()
-                .filter(folder -> !folder.startsWith("examples/") && !folder.equals("dev"))
+                .filter(folder ->
+                        !folder.startsWith("examples/") && !folder.equals("testing/tools"))
                 .map(Module::new)
                 .toList();
     }
