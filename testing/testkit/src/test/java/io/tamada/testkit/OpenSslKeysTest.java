@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Keys as the real OpenSSL writes them.
@@ -43,6 +44,17 @@ class OpenSslKeysTest {
                         .start();
         assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
         assertThat(process.exitValue()).as(Files.readString(log)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, ip", "::1, ip", "db.example, hostname"})
+    void openSslVerifiesTheTestCertificates(String address, String kind) throws Exception {
+        Certificates authority = Certificates.authority(folder);
+        authority.sign("ec", address);
+        authority.signRsa("rsa", address);
+        openssl(
+                "verify -check_ss_sig -CAfile ca.crt -verify_%s %s ec.crt rsa.crt"
+                        .formatted(kind, address));
     }
 
     @ParameterizedTest
