@@ -562,7 +562,8 @@
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
-          <!-- Runs first, so that an old JDK is reported before anything else fails. -->
+          <!-- Runs first, so that an old JDK is reported before anything else fails. Java 8 gets this far because
+               .mvn/jvm.config lets it ignore the options that it does not know. -->
           <execution>
             <id>tools</id>
             <phase>validate</phase>
@@ -573,7 +574,7 @@
               <rules>
                 <requireJavaVersion>
                   <version>[25,)</version>
-                  <message>Tamada is built on JDK 25 or later, and this Maven runs on ${java.version}. Set JAVA_HOME to a JDK 25 (for example: JAVA_HOME=/path/to/jdk-25 mvn verify), or run ./check, which finds one by itself.</message>
+                  <message>Set JAVA_HOME to JDK 25 or later: Tamada cannot be built with Java ${java.version}.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.8.6,)</version>

@@ -51,6 +51,14 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <lease-guard.skip>${lease-guard.skip}</lease-guard.skip>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
@@ -74,4 +82,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The lease guard uses system calls that only Linux has. -->
+    <profile>
+      <id>not-linux</id>
+      <activation>
+        <os>
+          <name>!linux</name>
+        </os>
+      </activation>
+      <properties>
+        <lease-guard.skip>true</lease-guard.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -27,7 +27,7 @@
       <outputDirectory>docs</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
-    <!-- Missing in a build without a C compiler. -->
+    <!-- Missing in a build without the lease guard. -->
     <fileSet>
       <directory>../pg-manager/target/native</directory>
       <outputDirectory>libexec</outputDirectory>

@@ -73,7 +73,7 @@ final class AgentProcess implements AutoCloseable {
 
     /// As `kill -HUP` does it.
     void reload() throws IOException, InterruptedException {
-        Process kill = new ProcessBuilder("kill", "-HUP", Long.toString(process.pid())).start();
+        Process kill = new ProcessBuilder("sh", "-c", "kill -HUP " + process.pid()).start();
         assertThat(kill.waitFor()).isZero();
     }
 

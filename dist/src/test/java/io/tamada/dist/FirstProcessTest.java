@@ -103,7 +103,7 @@ class FirstProcessTest {
 
     private void signal(String name, ProcessHandle to) throws IOException, InterruptedException {
         int code =
-                new ProcessBuilder("kill", "-" + name, Long.toString(to.pid()))
+                new ProcessBuilder("sh", "-c", "kill -" + name + " " + to.pid())
                         .inheritIO()
                         .start()
                         .waitFor();

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Faults are seeded one at a time into a set-up with which nothing is wrong; each has to be named.
@@ -111,6 +112,33 @@ class DoctorTest {
         store();
         certificates();
 
+        assertThat(seeds).hasSizeGreaterThanOrEqualTo(60);
+        assertEachFaultIsNamed();
+    }
+
+    @Test
+    @DisabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "root ignores file permissions, and may not use a data directory")
+    void unusableDirectoriesAreNamedToAnUnprivilegedUser() throws Exception {
+        fault(
+                "holiday.jpg",
+                practice -> {
+                    Files.createDirectory(practice.data);
+                    Files.writeString(practice.data.resolve("holiday.jpg"), "x");
+                });
+        fault(
+                "where PostgreSQL creates its socket",
+                p ->
+                        p.script(
+                                "postgres",
+                                "case $1 in --version) echo 'postgres (PostgreSQL) 15.6' ;; *) printf"
+                                        + " 'unix_socket_directories\\tpostmaster\\tx\\tSTRING\\t/proc\\t\\t\\n' ;; esac\n"));
+        assertEachFaultIsNamed();
+    }
+
+    private void assertEachFaultIsNamed() throws Exception {
         List<String> missed = new ArrayList<>();
         int number = 0;
         for (Map.Entry<String, Seed> seed : seeds.entrySet()) {
@@ -123,7 +151,6 @@ class DoctorTest {
             assertThat(String.join("", said)).doesNotContain("open-sesame", "Exception");
             assertThat(practice.code).as(seed.getKey()).isNotZero();
         }
-        assertThat(seeds).hasSizeGreaterThanOrEqualTo(60);
         assertThat(missed).isEmpty();
     }
 
@@ -206,13 +233,6 @@ class DoctorTest {
         fault("postgres is PostgreSQL 11", p -> p.program("postgres", "11.22"));
         fault("did not report a PostgreSQL version", p -> p.script("postgres", "exit 1\n"));
         fault(
-                "where PostgreSQL creates its socket",
-                p ->
-                        p.script(
-                                "postgres",
-                                "case $1 in --version) echo 'postgres (PostgreSQL) 15.6' ;; *) printf"
-                                        + " 'unix_socket_directories\\tpostmaster\\tx\\tSTRING\\t/proc\\t\\t\\n' ;; esac\n"));
-        fault(
                 "callbacks.on_start: '/none/such' was not found",
                 edit("  pgpass:", "  callbacks: {on_start: /none/such now}\n  pgpass:"));
         fault(
@@ -258,12 +278,6 @@ class DoctorTest {
         fault(
                 "belongs to a different cluster",
                 data(p -> p.shows(p.cluster().initialized(new SystemId("7399999999999999999")))));
-        fault(
-                "holiday.jpg",
-                practice -> {
-                    Files.createDirectory(practice.data);
-                    Files.writeString(practice.data.resolve("holiday.jpg"), "x");
-                });
         fault(
                 "this member has no bootstrap section",
                 p -> p.yaml = p.yaml.replaceAll("(?s)bootstrap:.*?\npostgresql:", "postgresql:"));

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An agent whose configuration changes while it runs, without a store and without data.
@@ -29,6 +30,10 @@ class ReloadTest {
     @TempDir private Path directory;
 
     @Test
+    @DisabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "a node refuses to run as root")
     void aConfigurationCountsAsAWholeOrNotAtAll() throws Exception {
         Practice practice = new Practice(directory.resolve("node"));
         practice.yaml += "lease_guard: off\nwatchdog: {mode: off}\n";

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What is deleted or moved, and on whose authority. Each new [PostgresInstance] is a restarted
@@ -129,6 +130,10 @@ class DataReplacementTest {
     }
 
     @Test
+    @DisabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "root ignores file permissions")
     void theRecordGoesBesideThePasswordFileWhereTheParentIsReadOnly() throws Exception {
         Path volume = Files.createDirectories(folder.resolve("volume/data")).getParent();
         Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("r-x------"));

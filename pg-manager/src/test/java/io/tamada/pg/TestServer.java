@@ -55,7 +55,7 @@ public final class TestServer implements AutoCloseable {
         this(name, folder, Map.of());
     }
 
-    TestServer(String name, Path folder, Map<String, ?> more) {
+    public TestServer(String name, Path folder, Map<String, ?> more) {
         this.name = MemberName.of(name);
         this.folder = folder;
         port = FreePorts.next();

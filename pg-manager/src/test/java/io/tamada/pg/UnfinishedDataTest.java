@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a copy or a deletion leaves that was broken off.
@@ -31,6 +32,10 @@ class UnfinishedDataTest {
     }
 
     @Test
+    @DisabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "root ignores file permissions")
     void whatACancelledDeletionLeavesIsNoCluster() throws IOException {
         DataDirectory data = cluster();
         Path tablespace = Files.createDirectories(folder.resolve("tablespace"));
@@ -57,6 +62,10 @@ class UnfinishedDataTest {
     }
 
     @Test
+    @DisabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "root ignores file permissions")
     void whatCantBeLookedAtIsNotTakenForAbsent() throws IOException {
         DataDirectory data = cluster();
         Files.setPosixFilePermissions(

@@ -235,7 +235,11 @@ class ControlTest {
     }
 
     private static void signal(String name, String process) throws Exception {
-        assertThat(new ProcessBuilder("kill", "-" + name, process).start().waitFor()).isZero();
+        assertThat(
+                        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process)
+                                .start()
+                                .waitFor())
+                .isZero();
     }
 
     @Test

@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /// The callback that tags an instance and its volumes, before doubles of Amazon's interfaces.
+@EnabledIf(
+        value = "io.tamada.dist.integrations.Integrations#hasCurl",
+        disabledReason = "curl is not installed")
 class AwsCallbackTest {
 
     private static final String VOLUMES =

@@ -14,8 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /// Restoring and switching through a double of Barman's interface.
+@EnabledIf(
+        value = "io.tamada.dist.integrations.Integrations#hasCurl",
+        disabledReason = "curl is not installed")
 class BarmanTest {
 
     private static final String[] RECOVER = {

@@ -1,5 +1,6 @@
 package io.tamada.dist.integrations;
 
+import io.tamada.dist.Programs;
 import io.tamada.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,10 @@ final class Integrations {
     static final Path DIRECTORY = Path.of("src/main/dist/integrations").toAbsolutePath();
 
     private Integrations() {}
+
+    static boolean hasCurl() {
+        return Programs.find("curl").isPresent();
+    }
 
     /// Runs one of the scripts.
     static Shell.Result script(Map<String, String> environment, String name, String... arguments)

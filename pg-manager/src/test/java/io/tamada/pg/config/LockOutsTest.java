@@ -17,7 +17,8 @@ class LockOutsTest {
     void turningTlsOffLocksOutALoginThatRequiresIt() {
         HbaRules entries =
                 HbaRules.of(List.of("host all all all md5", "host replication all all md5"));
-        try (TestServer server = new TestServer("one", folder)) {
+        try (TestServer server =
+                new TestServer("one", folder, Map.of("bin_dir", folder.toString()))) {
             Map<String, String> login =
                     Map.of("username", "postgres", "password", "secret", "sslmode", "require");
             server.section.put("authentication", Map.of("superuser", login, "replication", login));

@@ -7,8 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+@DisabledIfSystemProperty(
+        named = "lease-guard.skip",
+        matches = "true",
+        disabledReason = "built without the lease guard")
 class GuardProgramTest {
 
     private static final String OWN = System.getProperty("os.arch", "");

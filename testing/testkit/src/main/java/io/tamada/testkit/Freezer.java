@@ -53,7 +53,8 @@ public final class Freezer {
 
     private static void signal(String name, ProcessHandle process) {
         try {
-            new ProcessBuilder("kill", name, Long.toString(process.pid())).start().waitFor();
+            // A minimal host has only the shell's kill.
+            new ProcessBuilder("sh", "-c", "kill " + name + " " + process.pid()).start().waitFor();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
