@@ -77,10 +77,12 @@
     <!-- A fixed timestamp makes the build reproducible. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- `mvn verify` excludes the tests tagged `integration`, and `mvn -Pit verify` runs all. -->
-    <tests.excludedTags>integration</tests.excludedTags>
+    <!-- `mvn verify` runs the quick tests that need no server, and `mvn -Pit verify` runs all. -->
+    <tests.excludedTags>integration,slow,full</tests.excludedTags>
     <tests.timeoutSeconds>600</tests.timeoutSeconds>
     <tests.forks>1</tests.forks>
+    <!-- Set by the profile `coverage`. -->
+    <tests.agent />
     <!-- Eight carrier threads: a virtual thread that waits for class initialization pins its carrier, and two are soon exhausted.
          No optimizing compiler: a test JVM exits before it pays off. -->
     <tests.jvmArguments>-Djdk.virtualThreadScheduler.parallelism=8 -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tests.jvmArguments>
@@ -517,7 +519,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${tests.jvmArguments}</argLine>
+            <argLine>@{tests.agent} ${tests.jvmArguments}</argLine>
             <forkCount>${tests.forks}</forkCount>
             <excludedGroups>${tests.excludedTags}</excludedGroups>
             <!-- A hung test fails by its own timeout first, in a thread that can be abandoned, and otherwise by the timeout of
@@ -674,8 +676,6 @@
                       <findAllDuplicates>true</findAllDuplicates>
                       <ignoreClasses>
                         <ignoreClass>module-info</ignoreClass>
-                        <!-- Test packages have the same names as the packages that they test. -->
-                        <ignoreClass>io.tamada.*.package-info</ignoreClass>
                       </ignoreClasses>
                     </banDuplicateClasses>
                   </rules>
@@ -729,6 +729,57 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Records which code the tests run. The module dist writes the report. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <id>record</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>tests.agent</propertyName>
+                  <includes>
+                    <include>io.tamada.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Eclipse and VS Code always compile tests as a part of their Java module, and some tests use the JDK's HTTP server. -->
+    <profile>
+      <id>eclipse</id>
+      <activation>
+        <property>
+          <name>m2e.version</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <!-- Their compiler ignores these options for an older release, such as the JDBC driver's. -->
+              <release>25</release>
+              <compilerArgs>
+                <arg>--add-modules=jdk.httpserver</arg>
+                <arg>--add-reads=${module.name}=jdk.httpserver</arg>
+              </compilerArgs>
+            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -327,6 +327,69 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- One report for all modules, because much of a module is tested from those above it. It covers direct dependencies only. -->
+    <profile>
+      <id>coverage</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.tamada</groupId>
+          <artifactId>tamada-ha-core</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.tamada</groupId>
+          <artifactId>tamada-dcs-support</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.tamada</groupId>
+          <artifactId>tamada-configuration</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.tamada</groupId>
+          <artifactId>tamada-pg-manager</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.tamada</groupId>
+          <artifactId>tamada-rest-api</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.tamada</groupId>
+          <artifactId>tamada-citus</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.tamada</groupId>
+          <artifactId>tamada-node</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.tamada</groupId>
+          <artifactId>tamada-jdbc</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.tamada</groupId>
+          <artifactId>tamada-client</artifactId>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report-aggregate</goal>
+                </goals>
+                <configuration>
+                  <title>Tamada</title>
+                  <outputDirectory>${project.build.directory}/coverage</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Modules that the tests inspect. A build without tests does not need them. -->
     <profile>
       <id>inspected-modules</id>

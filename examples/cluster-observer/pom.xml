@@ -63,6 +63,7 @@
         <version>3.11.0</version>
         <executions>
           <execution>
+            <?m2e ignore?>
             <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>

@@ -111,6 +111,24 @@ class HygieneTest {
         assertThat(found).as("quote an exception with Errors.text").isEmpty();
     }
 
+    /// Maven accepts a file in any directory, and a test's second `package-info`. IDEs do not.
+    @Test
+    void everyJavaFileIsWhereAnIdeExpectsIt() {
+        Pattern layout = Pattern.compile("(.+)/src/(?:main|test)/java/(.+)/([\\w-]+\\.java)");
+        List<String> types = new ArrayList<>();
+        for (Path file :
+                SourceTree.files(
+                        SourceTree.TOP,
+                        name -> name.endsWith(".java") && !name.endsWith("/module-info.java"))) {
+            Matcher path = layout.matcher(SourceTree.name(file));
+            assertThat(path.matches()).as("%s is in the standard layout", file).isTrue();
+            assertThat(SourceTree.text(file))
+                    .contains("package " + path.group(2).replace('/', '.') + ";");
+            types.add(path.replaceFirst("$1: $2/$3"));
+        }
+        assertThat(types).doesNotHaveDuplicates();
+    }
+
     @Test
     void nothingIsLeftForLater() {
         assertThat(inAllTexts(NOTE_TO_SELF)).isEmpty();

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// with real clusters are in `dist`.
 class TamadaDriverTest {
 
-    private final InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+    private final InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
     private final ServerSocket server = new ServerSocket(0, 50, loopback);
     private final HttpServer api = HttpServer.create(new InetSocketAddress(loopback, 0), 0);
     private final String address = "127.0.0.1:" + api.getAddress().getPort();
@@ -120,7 +120,8 @@ class TamadaDriverTest {
                             .hasMessageContaining("Interrupted");
                     return Thread.interrupted();
                 });
-        Thread caller = Thread.ofPlatform().start(interrupted);
+        Thread caller = new Thread(interrupted);
+        caller.start();
         try (Socket login = server.accept()) {
             assertThat(login.getInputStream().read()).isNotNegative();
             caller.interrupt();

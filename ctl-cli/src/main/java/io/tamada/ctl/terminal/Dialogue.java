@@ -4,8 +4,8 @@ import io.tamada.ctl.CtlError;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Interactive prompts, in the format that scripts expect: `<label> [<default>]: ` and `<question>
-/// [y/N]: `.
+/// Interactive prompts, in the format that scripts expect: `<label> [<default>]: `. A question has
+/// `y/N` in the brackets.
 public record Dialogue(Console console) {
 
     /// How often a prompt is repeated after invalid input.

@@ -30,7 +30,7 @@ class SpringDriverNameTest {
                     (SpringDriverName)
                             SpringFactoriesLoader.loadFactories(
                                             ApplicationContextInitializer.class, null)
-                                    .getFirst();
+                                    .get(0);
             initializer.initialize(context);
             context.getBeanFactoryPostProcessors()
                     .forEach(each -> each.postProcessBeanFactory(context.getBeanFactory()));

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.agent.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.agent;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.citus;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.client.internal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.client;
-
-import org.jspecify.annotations.NullMarked;

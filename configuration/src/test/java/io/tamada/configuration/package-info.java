@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.configuration;
-
-import org.jspecify.annotations.NullMarked;

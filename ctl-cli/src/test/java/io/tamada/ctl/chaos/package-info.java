@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.ctl.chaos;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.ctl.command;
-
-import org.jspecify.annotations.NullMarked;

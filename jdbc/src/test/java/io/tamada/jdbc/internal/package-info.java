@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.jdbc.internal;
-
-import org.jspecify.annotations.NullMarked;

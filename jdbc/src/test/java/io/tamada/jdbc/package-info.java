@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.jdbc;
-
-import org.jspecify.annotations.NullMarked;

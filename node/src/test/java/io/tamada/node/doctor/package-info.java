@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.node.doctor;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.node.generate;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.node.log;
-
-import org.jspecify.annotations.NullMarked;

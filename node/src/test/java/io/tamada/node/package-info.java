@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.node;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.node.pooler;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.pg.config;
-
-import org.jspecify.annotations.NullMarked;

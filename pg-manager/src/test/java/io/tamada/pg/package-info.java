@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.pg;
-
-import org.jspecify.annotations.NullMarked;

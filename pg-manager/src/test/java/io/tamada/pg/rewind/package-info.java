@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.pg.rewind;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.pg.server;
-
-import org.jspecify.annotations.NullMarked;

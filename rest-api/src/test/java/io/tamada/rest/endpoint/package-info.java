@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.rest.endpoint;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.rest.format;
-
-import org.jspecify.annotations.NullMarked;

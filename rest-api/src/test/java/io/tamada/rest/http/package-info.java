@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.rest.http;
-
-import org.jspecify.annotations.NullMarked;

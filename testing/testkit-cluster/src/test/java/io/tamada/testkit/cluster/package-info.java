@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.testkit.cluster;
-
-import org.jspecify.annotations.NullMarked;
