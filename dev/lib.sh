@@ -140,9 +140,15 @@ require_newer_postgresql() {
     export TAMADA_NEW_BIN_DIR
 }
 
-# Sets `releases` to the commits that count as releases, and exports where dev/releases builds them.
+# find_releases [--latest]: sets `releases` to the commits that count as releases, and exports where dev/releases builds them.
+# shellcheck disable=SC2120 # the option is optional
 find_releases() {
-    releases=(dacf4e4 b232ac71 3d4569e0 a60fa198)
+    releases=(dacf4e4 b232ac71 3d4569e0 a60fa198 efcdcbed)
+    case $* in
+        '') ;;
+        --latest) releases=("${releases[-1]}") ;;
+        *) fail "unknown option $*; the only one is --latest" ;;
+    esac
     [ "$(id -u)" != 0 ] || : "${TAMADA_RELEASES:=/var/cache/tamada/releases}"
     export TAMADA_RELEASES=${TAMADA_RELEASES:-$HOME/.cache/tamada/releases}
 }
@@ -226,7 +232,7 @@ require_clock() {
 
 # For the console tests. Without a browser they are skipped and listed in the test report.
 require_browser() {
-    [ "${TAMADA_TIER:-full}" = full ] || return 0
+    [ "${TAMADA_TIER:-}" != quick ] || return 0
     command -v chromedriver >/dev/null && command -v chromium >/dev/null || install chromium chromium-driver ||
         say "Chromium and its driver could not be installed (Debian: chromium, chromium-driver); the tests of the console are skipped." >&2
 }

@@ -7,8 +7,10 @@
 #   beside      mostly waits, so it runs beside the main stage
 #   last        builds again, so nothing may run beside it
 #
-# `tests TAGS PATTERN` selects by JUnit tags and by the path of the source. Every test belongs to exactly one part.
+# `tests TAGS PATTERN` selects by JUnit tags and by the path of the source. Of the parts with the same tags, the first
+# that matches gets the test, and the last gets the rest. So every test belongs to exactly one part.
 
+part latest-release     all   host       dev/releases --latest
 part releases           full  host       dev/releases
 part package            full  host       as_root dev/package-test
 part image              full  host       as_root dev/image-test
@@ -19,29 +21,39 @@ part chaos-disks        full  host       as_root dev/chaos --disks --quorum --on
 
 part shellcheck         all   background dev/shellcheck
 part lint               all   background dev/lint
-part short-simulation   quick background dev/simulate --check --hours 5
-part short-sweep        quick background dev/sweep --every 11 --only '^(three|two)-members/.*/0ms/'
 part simulation         all   background dev/simulate --check --hours 100
 part sweep              all   background dev/sweep --every 13
+part sample-sweep       all   background dev/sweep --every 11 --only '^(three|two)-members/.*/0ms/'
 part long-sweep         full  background dev/sweep
 part long-simulation    full  background dev/simulate --check
 
-part unit               quick main       tests '!integration & !smoke & !full' .
-part smoke              quick beside     tests 'smoke & !full' .
+part unit               quick main       tests '!slow & !integration & !smoke & !full' . -Dtests.forks=1
+part smoke              quick beside     tests 'smoke & !full' "$(tagged smoke)" -Dtests.forks=1
+part slow-unit          all   main       tests 'slow & !integration & !smoke & !full' .
 part host-faults        all   beside     tests 'integration & !smoke & !full' '^dist/.*/HostFaultSweep'
-part servers             all   main       tests 'integration & !smoke & !full' '^(?!dist/)'
-part clusters           all   main       tests 'integration & !smoke & !full' '^dist/(?!.*/HostFaultSweep)'
-
+part servers            all   main       tests 'integration & !smoke & !full' '^(?!dist/)'
+part console            all   main       tests 'integration & !smoke & !full' /Console
+part citus              all   main       tests 'integration & !smoke & !full' /Citus
+part latest-data        all   main       tests 'integration & !smoke & !full' /EarlierReleases
+part clusters           all   main       tests 'integration & !smoke & !full' .
 part examples           all   main       dev/examples
+part latest-programs    all   main       dev/compatibility-test --latest
 part demo               all   main       ./demo --check
-part full-servers       full  main       tests full '^(?!dist/|pg-manager/)'
-part full-postgresql    full  main       tests full '^pg-manager/(?!.*\dTest)'
+
 part full-versions      full  main       tests full '^pg-manager/.*\dTest'
-part full-clusters-a-d  full  main       tests full '^dist/.*/[A-D]'
-part full-clusters-e-l  full  main       tests full '^dist/.*/[E-L]'
-part full-clusters-m-o  full  main       tests full '^dist/.*/[M-O]'
-part full-clusters-p-t  full  main       tests full '^dist/.*/[P-T]'
-part full-clusters-u-z  full  main       tests full '^dist/.*/[U-Z]'
+part full-postgresql    full  main       tests full '^pg-manager/'
+part full-servers       full  main       tests full '^(?!dist/)'
+part full-failover      full  main       tests full '/(Failovers|Fencing|Watchdog|InterruptedPromotion|StalePosition|StandbyChoice|Outages|DetachedVolume|PowerLoss)'
+part full-dcs           full  main       tests full '/(Kubernetes|Consul|StoreOutage|LongSilence|EarlyLeaseEnd|Observer)'
+part full-clients       full  main       tests full 'Jdbc|Pooler|ReadYourWrites|VirtualAddress|LogicalConsumer'
+part full-library       full  main       tests full '/(Embedded|ClusterClient|StandaloneJars)'
+part full-patroni       full  main       tests full 'Patroni|MixedCluster|Migration|DropIn'
+part full-backups       full  main       tests full '/(Backups|Disaster|MissingWal)'
+part full-upgrades      full  main       tests full 'Upgrade'
+part full-console       full  main       tests full '/Console'
+part full-citus         full  main       tests full '/Citus'
+part earlier-data       full  main       tests full '/EarlierReleases'
+part full-operations    full  main       tests full '.'
 part pooler-demo        full  main       ./demo --pooler --check
 part upgrade-demo       full  main       ./demo --upgrade --check
 part earlier-programs   full  main       dev/compatibility-test

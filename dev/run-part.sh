@@ -1,13 +1,30 @@
 # Sourced by ./check: runs the parts of dev/parts.sh, and keeps their results in target/check/NAME/.
 
 parts=()
-declare -A tier_of stage_of command_of pattern_for
+declare -A tier_of stage_of command_of pattern_for taken
 
 part() {
     parts+=("$1")
+    if [ "$4" = tests ]; then
+        pattern_for[$1]="^${taken[$5]:-}.*($6)"
+        taken[$5]+="(?!.*($6))"
+        set -- "${@:1:5}" "${pattern_for[$1]}" "${@:7}"
+    fi
     tier_of[$1]=$2 stage_of[$1]=$3 command_of[$1]=$(printf '%q ' "${@:4}")
-    [ "$4" != tests ] || pattern_for[$1]=$6
 }
+
+# tagged TAG: prints the pattern for the classes that declare the tag or extend such a class. With it a small part starts no test JVM
+# in the other modules.
+tagged() {
+    local classes=none previous=''
+    while [ "$classes" != "$previous" ]; do
+        previous=$classes
+        classes=$(grep -rlP --include='*.java' --exclude-dir={target,.git} "@Tag\(\"$1\"\)|extends ($classes)\b" . |
+            grep -oP '\w+(?=\.java$)' | sort -u | paste -sd'|')
+    done
+    echo "/($classes)[.]java"
+}
+
 . dev/parts.sh
 
 # pattern_of MODULE...: prints the pattern for the paths in these modules, which are named as for Maven's -pl.
@@ -80,7 +97,10 @@ build() {
     [ $# = 0 ] || rm "$build_stamp"
 }
 
-tests() { dev/run-tests "$name" "$@"; }
+tests() {
+    [ "${tier_of[$name]}" != full ] || set -- "$1" "$2" -Dtests.timeoutSeconds=9000 "${@:3}"
+    dev/run-tests "$name" "$@"
+}
 
 as_root() {
     [ "$(id -u)" = 0 ] || { say "This part needs root." && return 77; }

@@ -18,7 +18,7 @@
   <properties>
     <module.name>io.tamada.simulator</module.name>
     <!-- The simulator schedules virtual threads itself, for which the JDK has no public API. -->
-    <tests.jvmArguments>-Xmx1g -XX:+UseSerialGC -Djdk.trackAllThreads=false --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED</tests.jvmArguments>
+    <tests.jvmArguments>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djdk.trackAllThreads=false --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED</tests.jvmArguments>
   </properties>
 
   <dependencies>

@@ -11,6 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -32,6 +33,7 @@ class DocumentedCommandsTest {
     @TempDir private Path home;
 
     @Test
+    @Tag("slow")
     void allAreUnderstood() throws IOException {
         List<String> wrong = new ArrayList<>();
         int calls = 0;

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /// A primary was cut off for so long that its log of before the fork is in the archive alone.
 @Tag("integration")
-@Tag("smoke")
 class RewindTest extends ServerFixture {
 
     private TestServer old;

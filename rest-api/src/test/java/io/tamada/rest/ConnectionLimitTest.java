@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The server takes only so many connections: those that are over must not count.
@@ -32,6 +33,7 @@ class ConnectionLimitTest {
 
     /// In a process of its own: the limit is a system property.
     @Test
+    @Tag("slow")
     void connectionsThatAreOverAreForgotten() throws Exception {
         Process process =
                 new ProcessBuilder(

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The stream of events over real sockets.
@@ -96,6 +97,7 @@ class EventsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_reader_that_does_not_read_is_cut_off_and_stops_nobody() throws Exception {
         try (Reader _ = new Reader()) {
             String longSentence = "x".repeat(100_000);

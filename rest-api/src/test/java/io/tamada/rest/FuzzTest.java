@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Bodies that nobody should send, from a seed: an answer of the 4xx family, and nothing changed.
@@ -44,6 +45,7 @@ class FuzzTest {
     private final Random random = new Random(SEED);
 
     @Test
+    @Tag("slow")
     void badBodiesAreRefusedAndChangeNothing() throws Exception {
         FakeNode node = new FakeNode();
         DcsEntry config = new DcsEntry.Config(ConfigDocument.of(Map.of("loop_wait", 10L)));

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HttpPeerClientTest {
@@ -104,6 +105,7 @@ class HttpPeerClientTest {
     }
 
     @Test
+    @Tag("slow")
     void allAreAskedAtOnceAndTheSilentHoldUpNobody() throws Exception {
         try (ServerSocket mute = peer("HTTP/1.1 200 OK\r\n");
                 ServerSocket trickling = peer("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{")) {

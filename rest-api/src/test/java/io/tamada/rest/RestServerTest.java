@@ -50,6 +50,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -469,6 +470,7 @@ class RestServerTest {
     }
 
     @Test
+    @Tag("slow")
     void switchoverIsGivenUpInTheEnd() throws Exception {
         node.onWake = () -> node.faults.latency(Duration.ofSeconds(2));
         Answer answer = post("/switchover", "{\"leader\": \"pg0\"}");
@@ -718,6 +720,7 @@ class RestServerTest {
     }
 
     @Test
+    @Tag("slow")
     void halfARequestIsGivenUpAndHindersNobody() throws IOException {
         RestSettings slow = settings(Map.of());
         RestSettings impatient =

@@ -28,6 +28,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -242,6 +243,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void unfinishedHandshakeHindersNobody() throws Exception {
         RestSettings usual = settings(serverFile, "none");
         RestSettings impatient =

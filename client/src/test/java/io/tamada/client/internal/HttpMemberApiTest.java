@@ -28,6 +28,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -246,6 +247,7 @@ class HttpMemberApiTest {
     }
 
     @Test
+    @Tag("slow")
     void clientsShowTheirCertificateWhateverFormItsKeyHas()
             throws IOException, InterruptedException {
         Certificates.Signed client = authority.signRsa("client", "127.0.0.2");

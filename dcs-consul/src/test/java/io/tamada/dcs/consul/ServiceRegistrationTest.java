@@ -7,6 +7,7 @@ import io.tamada.testkit.ManualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ServiceRegistrationTest {
@@ -35,6 +36,7 @@ class ServiceRegistrationTest {
     }
 
     @Test
+    @Tag("slow")
     void what_failed_or_was_lost_is_registered_again_though_the_member_has_nothing_new_to_tell()
             throws Exception {
         ServiceEntry.Template template =

@@ -11,6 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ServiceRecordsTest {
@@ -68,6 +69,7 @@ class ServiceRecordsTest {
     }
 
     @Test
+    @Tag("slow")
     void serversThatMoveAreFoundWhereTheyAre() {
         names.put("_etcd._tcp.example.org", new Service(0, 1, "127.0.0.1"));
         Servers servers = new Servers(List.of(), false);

@@ -20,6 +20,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class RenewedAuthoritiesTest {
     }
 
     @Test
+    @Tag("slow")
     void a_renewed_authority_counts_without_a_restart(@TempDir Path folder) throws Exception {
         Certificates before = Certificates.authority(folder.resolve("before"));
         Certificates now = Certificates.authority(folder.resolve("now"));

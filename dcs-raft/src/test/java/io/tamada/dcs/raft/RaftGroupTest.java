@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ class RaftGroupTest {
     }
 
     @Test
+    @Tag("slow")
     void aLostMajorityIsUnknown() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder)) {
             write(group.store(0), "a");
@@ -71,6 +73,7 @@ class RaftGroupTest {
     }
 
     @Test
+    @Tag("slow")
     void aSessionEndsWithItsKeysUnlessItIsRenewed() throws Exception {
         try (RaftGroup group = RaftGroup.patient(3, folder)) {
             int ttl = 4;

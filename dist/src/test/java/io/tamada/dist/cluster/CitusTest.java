@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// whoever leads them.
 @Tag("integration")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("full")
 class CitusTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -118,6 +117,7 @@ class CitusTest {
     }
 
     @Test
+    @Tag("full")
     void twoGroupsSwitchOverAtOnceWithoutClientErrors() throws Exception {
         List<Cluster> both = List.of(workers, secondGroup());
         AtomicBoolean over = new AtomicBoolean();
@@ -152,6 +152,7 @@ class CitusTest {
     }
 
     @Test
+    @Tag("full")
     void aGroupFailsOverWhileAnotherWaitsForAQueryThatCannotBeTerminated() throws Exception {
         Cluster second = secondGroup();
         workers.awaitSynchronousStandby();
@@ -172,6 +173,7 @@ class CitusTest {
     }
 
     @Test
+    @Tag("full")
     void aRetiredGroupIsRemovedWhenItHasNoShardsAndStaysRemoved() throws Exception {
         Member primary = workers.awaitPrimary();
         awaitTable(primary);

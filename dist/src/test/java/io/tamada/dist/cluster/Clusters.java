@@ -39,7 +39,10 @@ final class Clusters implements BeforeAllCallback, AfterEachCallback, AfterAllCa
     /// The same with other software.
     ClusterBuilder in(Path folder, Software software) {
         try {
-            ClassCache.recordOnce(Programs.tamada(), Programs.postgres());
+            // Recording costs more than the cache saves the one cluster of the quick tier.
+            if (!"quick".equals(System.getenv("TAMADA_TIER"))) {
+                ClassCache.recordOnce(Programs.tamada(), Programs.postgres());
+            }
             return new ClusterBuilder(folder, software, Programs.postgres())
                     .parameters("wal_retrieve_retry_interval: 500ms")
                     .onBuild(opened::push);

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// The console in a real browser, before a real cluster. Screenshots are left in `target/console`.
 /// Run with `-Dconsole.rewrite` to replace the one in the manual.
 @Tag("integration")
-@Tag("full")
 class ConsoleTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -126,6 +125,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void whatIsPlannedIsShownAndCanBeCancelled() throws IOException {
         press("Restart " + host.name());
         browser.run(
@@ -145,6 +145,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void membersAndConfigurationAreCommandedFromHere() throws IOException {
         Member leader = cluster.awaitPrimary();
         press("Pause…");
@@ -191,6 +192,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aMissingMemberCanBeRemovedAndReturn() throws IOException {
         Member leader = cluster.awaitPrimary();
         awaitSummary("good", "3 of 3 members healthy");
@@ -217,6 +219,7 @@ class ConsoleTest {
 
     /// Neither the survivors' pages nor the lost host's own page stay green.
     @Test
+    @Tag("full")
     void aHostThatStopsRespondingIsShownEverywhere() throws IOException {
         Member leader = cluster.awaitPrimary();
         awaitSummary("good", "3 of 3 members healthy");
@@ -257,6 +260,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void itCanBeReadByEverybody() throws IOException {
         assertThat(focusOrder(12))
                 .startsWith("Skip to the members", "Switchover…", "Pause…", "Edit configuration…")
@@ -279,6 +283,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void theManualsScreenshotShowsAHealthyCluster() throws IOException {
         awaitSummary("good", "3 of 3 members healthy");
         Eventually.await("the lease is shown", () -> text("#lease-left").endsWith(" s"));
@@ -300,6 +305,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void itNeedsNothingFromElsewhere() throws IOException {
         String origin = host.rest().uri("/").toString();
         Eventually.await(

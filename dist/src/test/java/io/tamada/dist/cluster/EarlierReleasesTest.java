@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +25,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A cluster that an earlier release created gets today's agents member by member, under a writer.
 @Tag("integration")
-@Tag("full")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class EarlierReleasesTest {
 
@@ -33,7 +33,13 @@ class EarlierReleasesTest {
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
+    @Test
+    void membersOfTheLatestReleaseAreUpgradedOneByOne() throws Exception {
+        membersAreUpgradedOneByOne("efcdcbed", "raft");
+    }
+
     @ParameterizedTest
+    @Tag("full")
     @CsvSource({
         "dacf4e4, raft",
         "b232ac71, raft",
@@ -42,7 +48,8 @@ class EarlierReleasesTest {
         "dacf4e4, etcd",
         "b232ac71, etcd",
         "3d4569e0, etcd",
-        "a60fa198, etcd"
+        "a60fa198, etcd",
+        "efcdcbed, etcd"
     })
     void membersAreUpgradedOneByOne(String commit, String dcs) throws Exception {
         Software old = Programs.release(commit);

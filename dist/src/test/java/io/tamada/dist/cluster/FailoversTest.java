@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// One primary after another is killed while replication is stalled. Synchronous replication loses
 /// no acknowledged commit; asynchronous replication does, which shows that the test can fail.
 @Tag("integration")
-@Tag("smoke")
 @Timeout(600)
 class FailoversTest {
 
@@ -32,6 +31,12 @@ class FailoversTest {
 
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
+
+    @Test
+    @Tag("smoke")
+    void acknowledgedRowsSurviveOneFailover() throws Exception {
+        assertThat(rowsLostInFailovers("on", 1)).isEmpty();
+    }
 
     @Test
     void acknowledgedRowsSurvive() throws Exception {

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The primary's agent freezes while a client keeps writing to that server alone.
 @Tag("integration")
-@Tag("smoke")
 class FencingTest {
 
     @TempDir private Path folder;

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// to the other, every member is migrated and migrated back, and each one's tool commands the
 /// other's members. No acknowledged commit is lost.
 @Tag("integration")
-@Tag("smoke")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class MixedClusterTest {
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -188,6 +189,7 @@ class QuorumPlannerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
+    @Tag("slow")
     void every_reachable_state_is_safe_and_leads_to_the_target(int members) {
         String others = "bcde".substring(0, members - 1);
         Set<QuorumWorld> states = reachable(members);

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,6 +48,7 @@ class SyncWalkTest {
 
     @ParameterizedTest(name = "members: {0}")
     @ValueSource(ints = {2, 3, 4, 5})
+    @Tag("slow")
     void whoever_can_be_elected_has_every_acknowledged_commit(int members) {
         for (int seed = 0; seed < SEEDS; seed++) {
             new SyncWalkTest().walk(seed, members);

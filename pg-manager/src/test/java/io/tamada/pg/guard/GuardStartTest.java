@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ class GuardStartTest {
 
     @Test
     @Timeout(60)
+    @Tag("slow")
     void aProgramThatHangsIsGivenUp() throws Exception {
         programIs("exec sleep 600");
         GuardFile file = GuardFile.open(published);

@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Each story keeps every invariant with the production policy, and breaks one without the rule
 /// that it is about. `a` is the first primary.
+@Tag("slow")
 class CheckedBeliefsTest {
 
     private static final Map<String, Object> ASYNC = Map.of("maximum_lag_on_failover", "1GB");

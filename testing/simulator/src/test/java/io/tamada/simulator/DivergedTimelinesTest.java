@@ -19,6 +19,7 @@ import io.tamada.simulator.world.PostgresServer.Phase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A member is promoted, acknowledges commits and fails before the DCS or any standby learns of its
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /// This takes members that do not reserve timeline numbers, such as Patroni or an earlier release.
 /// With `check_timeline`, a member that has followed neither cannot take over. In all tests `a` is
 /// the first primary and `b` writes the branch that is lost.
+@Tag("slow")
 class DivergedTimelinesTest {
 
     private static final Tags PREFERRED = new Tags(Map.of("failover_priority", 2));

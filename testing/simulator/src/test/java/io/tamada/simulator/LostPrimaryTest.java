@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.simulator.fault.Fault;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A member that never comes back is no reason to wait for it.
+@Tag("slow")
 class LostPrimaryTest {
 
     private static final int SEEDS = 5;

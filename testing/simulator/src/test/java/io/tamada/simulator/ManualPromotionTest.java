@@ -11,6 +11,7 @@ import io.tamada.simulator.world.Branch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// `a` leads, and someone runs `pg_ctl promote` on `b`. The settings allow every automatic
 /// deletion.
+@Tag("slow")
 class ManualPromotionTest {
 
     /// As with data that an earlier release has left.

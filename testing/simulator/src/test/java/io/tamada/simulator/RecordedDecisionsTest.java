@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What members of a simulated cluster recorded while it failed over can be decided again.
+@Tag("slow")
 class RecordedDecisionsTest {
 
     private static final List<Long> SEEDS = List.of(1L, 2L, 3L, 4L, 5L, 6L);

@@ -10,9 +10,11 @@ import io.tamada.simulator.fault.Fault.Direction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The limits of the rules that let a survivor take over, in situations that need several faults.
+@Tag("slow")
 class RelaxedRulesTest {
 
     private static final List<String> MEMBERS = List.of("a", "b", "c");

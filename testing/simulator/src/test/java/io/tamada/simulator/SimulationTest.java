@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.simulator.world.Story;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,7 +21,14 @@ class SimulationTest {
         return new Simulation(seed, 0, hours, Variant.PRODUCTION, Story.untold()).run();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void theFirstSeedsViolateNoInvariant(long seed) {
+        assertThat(run(seed, SHORT).violations()).isEmpty();
+    }
+
     @Test
+    @Tag("slow")
     void noSeedBreaksAPromise() {
         List<Verdict> failed = new ArrayList<>();
         double hours = 0;
@@ -52,12 +60,14 @@ class SimulationTest {
                 1795660647723L,
                 1795661332724L
             })
+    @Tag("slow")
     void extraSeedsViolateNoInvariant(long seed) {
         assertThat(run(seed, 1).violations()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {3, 11, 42})
+    @Tag("slow")
     void aSeedReplaysExactly(long seed) {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
@@ -69,6 +79,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void tellingTheStoryChangesNothing() {
         Verdict told = new Simulation(7, 3, SHORT, Variant.PRODUCTION, Story.to(_ -> {})).run();
         Verdict untold = new Simulation(7, 3, SHORT, Variant.PRODUCTION, Story.untold()).run();
@@ -83,6 +94,7 @@ class SimulationTest {
                 "promotes-at-leisure",
                 "divergence-unseen"
             })
+    @Tag("slow")
     void grossMutantsAreCaughtAtOnce(String name) {
         boolean caught = false;
         for (long seed = 1; seed <= 20 && !caught; seed++) {

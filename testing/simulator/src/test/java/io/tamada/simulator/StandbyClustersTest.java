@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.policy.Rule;
 import io.tamada.simulator.world.Story;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The runs that are standby clusters reach the rules for them.
+@Tag("slow")
 class StandbyClustersTest {
 
     private static Stream<Rule> rulesOf(long seed) {

@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Rollbacks of a major upgrade that meet a pause or a lost host.
+@Tag("slow")
 class UpgradeTakeoverTest {
     private static final MemberName HELD = MemberName.of("b");
     private final Scenario cluster =

@@ -26,6 +26,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The engine's threads when something in the program is broken: a class that can't be loaded any
@@ -91,6 +92,7 @@ class BrokenPartsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_renewal_that_breaks_is_not_the_last_one() {
         AtomicInteger renewals = new AtomicInteger();
         Watchdog broken =
@@ -128,6 +130,7 @@ class BrokenPartsTest {
 
     /// Also where it broke before it could tell anybody of the primary.
     @Test
+    @Tag("slow")
     void an_engine_that_can_not_decide_any_more_leaves_no_server_writable() {
         FakePostgres server = server(BrokenPartsTest::quick);
         try (HaAgent agent = agent(server, SHORT).build()) {

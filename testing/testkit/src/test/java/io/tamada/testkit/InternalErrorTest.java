@@ -8,6 +8,7 @@ import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.port.Mailbox;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An engine that can't decide any more.
@@ -17,6 +18,7 @@ class InternalErrorTest {
 
     /// A service manager starts no agent again that ends with 1, since it has refused something.
     @Test
+    @Tag("slow")
     void itEndsWithACodeThatIsNoRefusal() throws Exception {
         try (HaAgent agent =
                 LoneAgent.builder(

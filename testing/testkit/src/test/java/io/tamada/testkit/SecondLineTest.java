@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An engine that hangs, and no guard: the thread that renews the lease stops PostgreSQL.
@@ -95,6 +96,7 @@ class SecondLineTest {
 
     /// It has not told anybody yet that its server is a primary.
     @Test
+    @Tag("slow")
     void an_engine_that_hangs_in_its_first_turn_as_leader() {
         FakePostgres again = primary(3);
         try (HaAgent agent = agent(again, 3, true)) {

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Several nodes with clocks of their own share one log; the lead moves about; entries reach each
@@ -81,6 +82,7 @@ class LogClockTest {
     }
 
     @Test
+    @Tag("slow")
     void noRestartEndsALeaseEarly() {
         for (int seed = 0; seed < 400; seed++) {
             new Run(seed, Restarts.SOME).run(LogClockTest::stamp);

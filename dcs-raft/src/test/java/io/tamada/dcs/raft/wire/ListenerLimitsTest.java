@@ -11,9 +11,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Authenticated links share the listener's memory, and cannot keep a peer out.
+@Tag("slow")
 class ListenerLimitsTest {
 
     private static final int MEGABYTE = 1 << 20;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class SweepTest {
                 "three-members/priority-strict/0ms/standby-stalls/none-frozen/step-.*/a/",
                 "voter-and-observers/quorum/150ms/dcs-outage/none-frozen/step-(19|2.)/c.d.e/"
             })
+    @Tag("slow")
     void theSurvivorsTakeOverAtEveryStepWithoutAnExemption(String only) {
         List<Trial.Result> results = run(Variant.PRODUCTION, only).toList();
         assertThat(results)
@@ -60,6 +62,7 @@ class SweepTest {
         "local-commits-wait, local-commits/quorum-strict/0ms/bulk-load, AsyncLossBound",
         "vouches-for-less, nofailover/quorum-strict/0ms/standby-stalls, NoConfirmedCommitLost"
     })
+    @Tag("slow")
     void aRuleThatGoesTooFarIsCaught(String mutant, String only, String invariant) {
         assertThat(
                         run(Mutants.named(mutant), only)
