@@ -33,6 +33,9 @@ class FullDiskTest {
                 run(
                         space,
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        // It reserves its ports among this user's, not among those of the real
+                        // root.
+                        "-Duser.name=" + System.getProperty("user.name"),
                         "-cp",
                         System.getProperty("java.class.path"),
                         SmallDisk.class.getName(),
