@@ -9,6 +9,7 @@ import io.tamada.client.StandbySource;
 import io.tamada.ctl.command.StoreServersCommand;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ha.dcs.StoreServers;
+import io.tamada.testkit.FreePorts;
 import io.tamada.testkit.StoreNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,6 +102,34 @@ class ClusterCommandsTest {
                         | b:1    | Follower | unreachable |
                         +--------+----------+-------------+
                         """);
+    }
+
+    @Test
+    void withoutALeaderResumeAsksFirstButOnlyOnATerminal() {
+        bench.key("config", "{\"pause\":true}").key("leader", "");
+        bench.members.answer("PATCH /config", 200, "{}");
+        assertThat(bench.run("resume").err()).contains("the cluster has no leader");
+        assertThat(bench.members.requests()).hasSize(1);
+
+        bench.onTerminal();
+        assertThat(bench.run("resume", "").code()).isEqualTo(1);
+        assertThat(bench.members.requests()).hasSize(1);
+        assertThat(bench.run("resume", "y").out()).contains("[y/N]", "resumed");
+        assertThat(bench.run("resume --force").out()).doesNotContain("[y/N]").contains("resumed");
+    }
+
+    @Test
+    void resumeAlsoAsksWhileTheKeyOfADeadLeaderRemains() {
+        bench.key("config", "{\"pause\":true}")
+                .key("leader", "dead")
+                .key(
+                        "members/dead",
+                        "{\"api_url\":\"http://127.0.0.1:%d/patroni\"}"
+                                .formatted(FreePorts.next()));
+
+        assertThat(bench.onTerminal().run("resume", "n").err())
+                .contains("the leader's agent does not respond");
+        assertThat(bench.members.requests()).isEmpty();
     }
 
     @Test

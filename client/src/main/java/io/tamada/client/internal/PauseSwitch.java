@@ -19,14 +19,18 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
 
     /// @param wait whether to wait until the members have applied the change
     public OperationResult apply(boolean wait) {
+        return apply(wait, () -> {});
+    }
+
+    /// @param confirmation runs after a warning of split-brain; it throws to cancel
+    public OperationResult apply(boolean wait, Runnable confirmation) {
         GroupView before = access.dcs().read();
         if (before.settings().paused() == on) {
             throw new InvalidRequest(on ? "Cluster is already paused" : "Cluster is not paused");
         }
         if (!on && before.leaderName() == null) {
-            access.progress()
-                    .warning(
-                            "the cluster has no leader, so a member will be promoted now; stop any former primary that is still running without its agent");
+            warnOfSplitBrain(
+                    "the cluster has no leader, so a member will be promoted now", confirmation);
         }
         Map<String, @Nullable Object> patch =
                 Collections.singletonMap("pause", on ? Boolean.TRUE : null);
@@ -52,8 +56,21 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                                         "Member %s is not accessible: %s"
                                                 .formatted(member.name(), problem));
             }
+            if (!on && before.view().leader().isHeldBy(member.name())) {
+                warnOfSplitBrain(
+                        "the leader's agent does not respond, so another member may be promoted",
+                        confirmation);
+            }
         }
         throw new InvalidRequest("Can not find accessible cluster member");
+    }
+
+    private void warnOfSplitBrain(String cause, Runnable confirmation) {
+        access.progress()
+                .warning(
+                        cause
+                                + "; stop any former primary that is still running without its agent");
+        confirmation.run();
     }
 
     private OperationResult done() {

@@ -3,6 +3,8 @@ package io.tamada.ctl.command;
 import io.tamada.client.Outcome;
 import io.tamada.client.internal.PauseSwitch;
 import io.tamada.ctl.Ctl;
+import io.tamada.ctl.CtlError;
+import io.tamada.ctl.terminal.Dialogue;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,6 +29,9 @@ final class ResumeCommand extends CtlCommand {
     @Option(names = "--wait", description = "Wait until all members have applied the change.")
     private boolean wait;
 
+    @Option(names = "--force", description = "Do not ask for confirmation if no leader responds.")
+    private boolean force;
+
     ResumeCommand(Ctl ctl) {
         super(ctl);
     }
@@ -34,6 +39,16 @@ final class ResumeCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         return report(
-                new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), false).apply(wait));
+                new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), false)
+                        .apply(wait, this::confirm));
+    }
+
+    /// Scripts written for `patronictl` expect no question.
+    private void confirm() {
+        if (console().isTerminal()
+                && !force
+                && !new Dialogue(console()).confirm("Resume, and risk two primaries?")) {
+            throw new CtlError.Aborted();
+        }
     }
 }
