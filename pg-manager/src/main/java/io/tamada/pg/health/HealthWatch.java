@@ -13,6 +13,7 @@ import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -28,6 +29,7 @@ public final class HealthWatch {
     private final ConnectionCheck connections;
     private volatile @Nullable PostgresTask task;
     private volatile @Nullable ProgressMeter meter;
+    private boolean starting;
     private volatile ServerHealth health = ServerHealth.UNKNOWN;
 
     public HealthWatch(
@@ -103,8 +105,9 @@ public final class HealthWatch {
 
     private ServerHealth.@Nullable Progress progress(LocalPostgres seen) {
         boolean stopping = seen instanceof LocalPostgres.Stopping;
+        starting = seen instanceof LocalPostgres.Starting;
         boolean recovers =
-                seen instanceof LocalPostgres.Starting
+                starting
                         || (memory.creation.isBootstrapping()
                                 && seen instanceof LocalPostgres.Standby);
         if (task == null && !stopping && !recovers) {
@@ -113,7 +116,8 @@ public final class HealthWatch {
         }
         ProgressMeter current = meter;
         if (current == null) {
-            current = ProgressMeter.ofWork(time, this::workers);
+            RecoveryCourse course = new RecoveryCourse();
+            current = ProgressMeter.ofWork(time, () -> workers(course));
             meter = current;
         }
         List<String> programs = List.copyOf(instance.get().runner.running().values());
@@ -122,13 +126,27 @@ public final class HealthWatch {
     }
 
     /// Sessions and WAL senders are excluded: they may be busy while the task is stalled.
-    private List<OsProcess> workers() {
+    private List<OsProcess> workers(RecoveryCourse course) {
         PostgresInstance now = instance.get();
         List<OsProcess> workers =
                 new ArrayList<>(
                         ServerProcesses.withDescendants(
                                 List.copyOf(now.runner.running().keySet())));
-        workers.addAll(ServerProcesses.startup(now));
+        List<OsProcess> startup = ServerProcesses.startup(now);
+        if (starting && !startup.isEmpty()) {
+            OsProcess process = startup.getFirst();
+            MissingWalDetector.Progress shown = MissingWalDetector.Progress.of(process.title());
+            course.sample(
+                    process.pid(),
+                    shown == null ? null : shown.file(),
+                    startup.size() == 1
+                            && Usage.of(process).sleeps()
+                            && now.data.hasStandbySignal());
+        }
+        if (starting && course.repeats()) {
+            return workers;
+        }
+        workers.addAll(startup);
         // A promotion does not wait for a restart point.
         if (!(task instanceof PostgresTask.Promote)) {
             workers.addAll(ServerProcesses.checkpointer(now));

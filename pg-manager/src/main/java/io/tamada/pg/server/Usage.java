@@ -39,6 +39,10 @@ public record Usage(long ticks, long bytes, char state) {
         return state == 'D';
     }
 
+    public boolean sleeps() {
+        return state == 'S';
+    }
+
     public boolean isRunnable() {
         return state == 'R';
     }

@@ -1,0 +1,42 @@
+package io.tamada.pg.health;
+
+import org.jspecify.annotations.Nullable;
+
+/// Tells a recovery that gets further from one that repeats itself. Both use the CPU and the disk:
+/// the postmaster begins recovery again after each crash, and a standby that lacks WAL reads its
+/// last segment and runs `restore_command` again and again.
+final class RecoveryCourse {
+    /// A task may start the server twice, and one crash need not recur.
+    private static final int STARTS_MAX = 3;
+
+    private static final int WAITS_MAX = 2;
+
+    private String furthest = "";
+    private long process;
+    private int starts;
+    private int waits;
+
+    /// Records a sample of the startup process.
+    ///
+    /// @param file the segment that it works on; null if it shows none
+    /// @param waitsForWal whether it belongs to a standby, and sleeps
+    void sample(long pid, @Nullable String file, boolean waitsForWal) {
+        // A standby tries the same segment on several timelines.
+        String segment = file == null ? "" : file.substring(8);
+        if (segment.compareTo(furthest) > 0) {
+            furthest = segment;
+            starts = 1;
+            waits = 0;
+        } else if (pid != process) {
+            starts++;
+            waits = 0;
+        } else if (file != null && waitsForWal) {
+            waits++;
+        }
+        process = pid;
+    }
+
+    boolean repeats() {
+        return starts > STARTS_MAX || waits > WAITS_MAX;
+    }
+}
