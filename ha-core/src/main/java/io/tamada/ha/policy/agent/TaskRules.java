@@ -105,7 +105,12 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
             Decision early = earlyRelease(d, view, stop);
             return early != null ? early : d.holdFor(SOON, Rule.STOPS_TO_HAND_OVER, task.title());
         }
-        return await(Duration.ofSeconds(1), Rule.KEEPS_LEASE_DURING_TASK);
+        return d.first(
+                () ->
+                        task instanceof PostgresTask.StartStandby
+                                ? StalledPromotion.duringStart(d, view)
+                                : null,
+                () -> await(Duration.ofSeconds(1), Rule.KEEPS_LEASE_DURING_TASK));
     }
 
     private Decision await(Duration atMost, Rule rule) {

@@ -200,9 +200,12 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     // ---- starting or unresponsive
 
     private Decision starting(LocalPostgres.Starting starting) {
-        Decision storage = StorageRules.handOver(d, view);
-        if (storage != null) {
-            return storage;
+        Decision handOver =
+                d.firstIfAny(
+                        () -> StorageRules.handOver(d, view),
+                        () -> starting.standby() ? StalledPromotion.duringStart(d, view) : null);
+        if (handOver != null) {
+            return handOver;
         }
         // The timeout of a restart request is absolute. Otherwise only time without progress
         // counts.

@@ -49,6 +49,22 @@ public final class StalledPromotion {
         };
     }
 
+    /// The same for a winner that must be started as a standby first.
+    public static @Nullable Decision duringStart(DecisionContext d, ClusterView view) {
+        return d.standbyCluster() ? null : decide(d, view, d.stalled(Duration.ZERO));
+    }
+
+    /// The same for a stopped server that has not survived its promotions. Each start and each
+    /// attempt does work, but none gets further.
+    public static @Nullable Decision afterCrashes(DecisionContext d, ClusterView view) {
+        return d.seen.lease() != null
+                        && d.memory.leader.failedPromotions() > 1
+                        && d.seen.postgres() instanceof LocalPostgres.Stopped stopped
+                        && !hasEndedRecovery(stopped)
+                ? decide(d, view, LIMIT)
+                : null;
+    }
+
     /// Returns the view with the other candidates of the election restored in `/sync`.
     private static ClusterView withCandidates(DecisionContext d, ClusterView view) {
         SyncState before = d.memory.leader.syncBeforeClaim();
