@@ -60,6 +60,7 @@ import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.slot.ReplicationSlots;
 import io.tamada.pg.slot.SlotProof;
+import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -67,6 +68,7 @@ import io.tamada.pg.storage.DataLocation;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
+import io.tamada.pg.timeline.ResentSegment;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -437,6 +439,7 @@ public final class PostgresManager implements PostgresControl {
     public PostgresFacts facts() {
         return PostgresFacts.builder(this)
                 .asynchronousDefaults(look.hasAsynchronousDefaults())
+                .recoveryConflict(look.hasRecoveryConflict())
                 .hostFault(memory.hostFaults.current(time.nanos()))
                 .build();
     }
@@ -544,6 +547,10 @@ public final class PostgresManager implements PostgresControl {
                 yield configuration.configure(instance, cluster, by);
             }
             case PostgresOrder.Follow(Upstream upstream, boolean leading) -> {
+                if (upstream.isNone()) {
+                    // An election is about to ask for the end of the WAL.
+                    ResentSegment.complete(now.data);
+                }
                 OrderResult result = source.follow(now, upstream, leading, by);
                 yield result instanceof OrderResult.Done && target.needsRestart()
                         ? new OrderResult.NeedsRestart("recovery_target_timeline must change")
@@ -574,6 +581,7 @@ public final class PostgresManager implements PostgresControl {
     private static OrderResult resumeReplay(PostgresInstance now) {
         try {
             now.sql.execute("SELECT pg_wal_replay_resume()");
+            now.sql.execute(ConflictingQueries.END);
             return OrderResult.DONE;
         } catch (SQLException e) {
             return new OrderResult.Failed("could not resume WAL replay: " + Sql.problem(e));

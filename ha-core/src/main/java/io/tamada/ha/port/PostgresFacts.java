@@ -18,6 +18,7 @@ public final class PostgresFacts {
     private final @Nullable TimelineOrigin origin;
     private final boolean commitsWait;
     private final boolean asynchronousDefaults;
+    private final boolean recoveryConflict;
     private final @Nullable HostFault hostFault;
 
     private PostgresFacts(Builder b) {
@@ -29,6 +30,7 @@ public final class PostgresFacts {
         commitsWait = b.control.commitsWait();
         asynchronousDefaults = b.asynchronousDefaults;
         hostFault = b.hostFault;
+        recoveryConflict = b.recoveryConflict;
     }
 
     /// Starts with the facts for which the control has methods.
@@ -41,6 +43,7 @@ public final class PostgresFacts {
         return builder(relay)
                 .asynchronousDefaults(asynchronousDefaults)
                 .hostFault(hostFault)
+                .recoveryConflict(recoveryConflict)
                 .build();
     }
 
@@ -86,10 +89,16 @@ public final class PostgresFacts {
         return hostFault;
     }
 
+    /// Whether a standby's replay waits for a query. It opens no new stream until that query ends.
+    public boolean recoveryConflict() {
+        return recoveryConflict;
+    }
+
     /// Collects the facts for which [PostgresControl] has no method.
     public static final class Builder {
         private final PostgresControl control;
         private boolean asynchronousDefaults;
+        private boolean recoveryConflict;
         private @Nullable HostFault hostFault;
 
         private Builder(PostgresControl control) {
@@ -103,6 +112,11 @@ public final class PostgresFacts {
 
         public Builder hostFault(@Nullable HostFault value) {
             hostFault = value;
+            return this;
+        }
+
+        public Builder recoveryConflict(boolean value) {
+            recoveryConflict = value;
             return this;
         }
 

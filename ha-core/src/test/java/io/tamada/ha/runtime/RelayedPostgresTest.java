@@ -36,6 +36,7 @@ class RelayedPostgresTest {
                         return PostgresFacts.builder(this)
                                 .hostFault(fault)
                                 .asynchronousDefaults(true)
+                                .recoveryConflict(true)
                                 .build();
                     }
                 };
@@ -51,6 +52,7 @@ class RelayedPostgresTest {
 
         assertThat(facts.hostFault()).isEqualTo(fault);
         assertThat(facts.asynchronousDefaults()).isTrue();
+        assertThat(facts.recoveryConflict()).isTrue();
         assertThat(facts.commitsWait()).isTrue();
     }
 }

@@ -5,6 +5,7 @@ import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.Values;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.Background;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class ServerReadBack {
 
     private static final AlarmCode EDITED = AlarmCode.warning("configuration_file_edited");
+
+    private static final String APPLY_DELAY = "recovery_min_apply_delay";
 
     /// Long enough for standbys to connect after a start or a promotion.
     private static final Duration GRACE = Duration.ofSeconds(15);
@@ -64,6 +67,9 @@ public final class ServerReadBack {
     private List<String> observed = List.of();
     private volatile List<String> asynchronous = List.of();
     private volatile List<Problem> expiring = List.of();
+
+    /// Empty on a primary, and on a standby that replays at once.
+    private volatile String applyDelay = "";
 
     public ServerReadBack(Background background, Supplier<List<Path>> editedFiles) {
         time = background.time();
@@ -146,6 +152,9 @@ public final class ServerReadBack {
                                                         server, version, instance.files.conf())))));
         checks.put(
                 "certificate_expired", () -> expiring = certificates.check(instance, time.wall()));
+        checks.put(
+                APPLY_DELAY,
+                () -> applyDelay = checked.primary() ? "" : applyDelay(instance, version));
         Map<String, String> errors = new LinkedHashMap<>();
         try {
             record(
@@ -169,6 +178,15 @@ public final class ServerReadBack {
         } finally {
             ended(checked, checks.keySet(), errors);
         }
+    }
+
+    /// Before PostgreSQL 12, recovery settings cannot be queried.
+    private static String applyDelay(PostgresInstance instance, int version) throws SQLException {
+        String delay =
+                version >= 120_000
+                        ? String.valueOf(instance.sql.one("SHOW " + APPLY_DELAY))
+                        : instance.files.recoverySetting(APPLY_DELAY);
+        return Values.scaled(delay, Values.MICROS, 1000).orElse(0) > 0 ? delay : "";
     }
 
     private synchronized void record(Subject checked, Reconciler differences, List<String> found) {
@@ -211,9 +229,15 @@ public final class ServerReadBack {
                             "asynchronous_commit",
                             List.of()));
         }
-        return observed.isEmpty()
-                ? Map.of()
-                : new TreeMap<>(Map.of("checked", observed, "asynchronous_commit", asynchronous));
+        if (observed.isEmpty()) {
+            return Map.of();
+        }
+        Map<String, Object> all =
+                new TreeMap<>(Map.of("checked", observed, "asynchronous_commit", asynchronous));
+        if (!applyDelay.isEmpty()) {
+            all.put(APPLY_DELAY, applyDelay);
+        }
+        return all;
     }
 
     public List<Problem> problems() {

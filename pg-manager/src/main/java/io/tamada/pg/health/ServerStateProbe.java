@@ -55,6 +55,7 @@ public final class ServerStateProbe {
     private String loadedAt = "";
     private boolean reloaded;
     private volatile boolean asynchronousDefaults;
+    private volatile boolean recoveryConflict;
 
     /// A timeline within one run of the server. After a rewind or a new clone, the same number may
     /// denote a different timeline.
@@ -125,6 +126,11 @@ public final class ServerStateProbe {
     /// Whether the last probe found a default under which commits may not wait for a standby.
     public boolean hasAsynchronousDefaults() {
         return asynchronousDefaults;
+    }
+
+    /// Whether the last probe that was answered found replay waiting for a query.
+    public boolean hasRecoveryConflict() {
+        return recoveryConflict;
     }
 
     /// Checks that a server in recovery receives WAL.
@@ -251,6 +257,7 @@ public final class ServerStateProbe {
                 reloaded |= !loadedAt.isEmpty() && !loadedAt.equals(facts.loadedAt());
                 loadedAt = facts.loadedAt();
                 asynchronousDefaults = facts.asynchronousDefaults();
+                recoveryConflict = facts.recoveryConflict();
                 memory.checkpointer.sessionHas(facts.synchronousStandbyNames());
                 yield facts.standby() ? standby(instance, facts) : primary(instance, facts);
             }
@@ -399,7 +406,12 @@ public final class ServerStateProbe {
         if (facts.receiver() != null
                 && facts.receiver().sourceEnd() != null
                 && facts.receiver().timeline() > 0) {
-            timeline = facts.receiver().timeline();
+            // While a segment is sent again, the receiver may be on a timeline whose WAL it lacks.
+            timeline =
+                    facts.received().isBefore(facts.replayed())
+                            ? new HistoryFiles(instance.data)
+                                    .timelineAt(facts.replayed(), facts.receiver().timeline())
+                            : facts.receiver().timeline();
         } else {
             int last =
                     same && known != null && !restoresFromArchive(instance, facts)

@@ -2,6 +2,8 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.time.Deadline;
@@ -14,12 +16,15 @@ import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.storage.BranchStart;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.storage.WalRecords;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reads what a [WalComparison] needs from the local data and from a primary.
@@ -42,11 +47,13 @@ public final class DivergenceCheck {
             return new Divergence.Undecided(changing);
         }
         try {
+            // Asked first, so that the position is final.
+            boolean replayed = hasReplayedAll(instance);
             Local local = local(instance, by);
             if (local == null) {
                 return new Divergence.Undecided("could not determine the end of the local WAL");
             }
-            return compare(instance, local, SourceCheck.primaryOf(instance, address), by);
+            return compare(instance, local, replayed, SourceCheck.primaryOf(instance, address), by);
         } catch (SQLException e) {
             return new Divergence.Undecided(
                     "could not query the source " + address.urlForm() + ": " + Sql.problem(e));
@@ -64,7 +71,46 @@ public final class DivergenceCheck {
         }
         ControlData control =
                 memory.creation.isFilling() ? null : instance.control.ifKnown(by.remaining());
+        if (control != null && control.state().wasPrimary() && instance.data.hasBackupLabel()) {
+            return new Local(
+                    control.timeline(), control.checkpoint(), true, control.systemId().value());
+        }
         return control == null ? null : Local.of(control);
+    }
+
+    /// PostgreSQL 9.6 does not show this, and is judged by its files.
+    private static boolean hasReplayedAll(PostgresInstance instance) {
+        try {
+            return instance.postmaster.find() != null
+                    && instance.data.version().atLeast(100_000)
+                    && "t".equals(instance.sql.one("SELECT " + SqlProbe.WAITS_FOR_WAL));
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    /// Whether a standby may have WAL past a fork point, or on a timeline that the source has
+    /// skipped.
+    private static boolean strays(PostgresInstance instance, WalComparison comparison, Deadline by)
+            throws SQLException, InterruptedException {
+        Map<Timeline, Lsn> limits = new LinkedHashMap<>();
+        comparison.forks().forEach(fork -> limits.put(fork.parent(), fork.at()));
+        for (int number = comparison.local().timeline().value() + 1;
+                !limits.isEmpty() && number < comparison.source().timeline().value();
+                number++) {
+            TimelineHistory own = instance.data.history(Timeline.of(number));
+            if (own != null && !own.isEmpty()) {
+                limits.putIfAbsent(Timeline.of(number), own.last().at());
+            }
+        }
+        WalRecords wal = new WalRecords(instance.data, instance.binaries, instance.runner);
+        for (Map.Entry<Timeline, Lsn> limit : limits.entrySet()) {
+            if (wal.mayContinue(
+                    limit.getKey(), limit.getValue(), segmentSize(instance, by), by.remaining())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private @Nullable Local askRunning(PostgresInstance instance) {
@@ -96,7 +142,11 @@ public final class DivergenceCheck {
     }
 
     private static Divergence compare(
-            PostgresInstance instance, Local local, ServerAddress address, Deadline by)
+            PostgresInstance instance,
+            Local local,
+            boolean replayed,
+            ServerAddress address,
+            Deadline by)
             throws SQLException, InterruptedException {
         try (Connection connection = Sql.open(SourceCheck.replication(instance, address))) {
             String refused = SourceCheck.refusal(instance, address, connection);
@@ -123,7 +173,7 @@ public final class DivergenceCheck {
                             ? new WalRecords(instance.data, instance.binaries, instance.runner)
                                     .endOfLast(local.timeline(), local.position(), by.remaining())
                             : null;
-            return comparison.verdict(differs, end);
+            return comparison.verdict(differs, end, !replayed && strays(instance, comparison, by));
         }
     }
 

@@ -5,6 +5,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.port.Divergence;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether the local WAL is a prefix of a primary's history, from what was read on both.
@@ -60,8 +61,27 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
                 && byHistory() == null;
     }
 
+    /// Returns the points past which a standby must have no WAL. Neither its replay position nor
+    /// its control file shows the WAL that it has yet to replay.
+    public List<TimelineHistory.Switch> forks() {
+        return source.history.switches().stream()
+                .filter(end -> local.inRecovery && !end.parent().isBefore(local.timeline))
+                .toList();
+    }
+
     /// @param startDiffers whether the bytes of [#startToCompare] differ
     /// @param endOfWal the end of the local WAL; null if it is unknown or not needed
+    /// @param strays whether a standby may have WAL that the source lacks, such as past one of
+    ///   [#forks]
+    public Divergence verdict(boolean startDiffers, @Nullable Lsn endOfWal, boolean strays) {
+        Divergence replayed = verdict(startDiffers, endOfWal);
+        // Until the standby has replayed that WAL, pg_rewind would find nothing to do.
+        return strays && replayed instanceof Divergence.None
+                ? new Divergence.Undecided("WAL that the source may lack has not been replayed yet")
+                : replayed;
+    }
+
+    /// The same for the WAL up to the local position.
     public Divergence verdict(boolean startDiffers, @Nullable Lsn endOfWal) {
         Divergence early = byHistory();
         if (early != null) {

@@ -30,6 +30,13 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())))))\
 """;
 
+    /// Whether recovery has replayed every complete record that it has. Needs PostgreSQL 10.
+    public static final String WAITS_FOR_WAL =
+            """
+            EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
+              AND wait_event IN ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream', 'RecoveryWalAll'))\
+            """;
+
     private volatile @Nullable Prepared prepared;
 
     /// The queries for the server version of a connection.
@@ -64,6 +71,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             Lsn replayed,
             @Nullable Instant replayedAt,
             boolean replayPaused,
+            boolean recoveryConflict,
             boolean rewindable,
             String synchronousStandbyNames,
             String synchronousCommit,
@@ -139,6 +147,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                 replayed,
                 replayedAt == null ? null : replayedAt.toInstant(),
                 r.getBoolean("paused"),
+                r.getBoolean("conflict") && !r.getBoolean("paused"),
                 r.getBoolean("rewindable"),
                 text(r, "sync_names"),
                 text(r, "sync_commit"),
@@ -208,14 +217,8 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
         String written = version >= 130_000 ? "w.written_lsn" : "w.received_lsn";
         String conninfo = version >= 120_000 ? "current_setting('primary_conninfo')" : "''";
         // A server that has not received anything yet has replayed all its WAL once it waits for
-        // more. Each of these wait events indicates that.
-        String replayedAll =
-                version >= 100_000
-                        ? """
-                        EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event IN
-                                    ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream', 'RecoveryWalAll'))\
-                        """
-                        : "true";
+        // more.
+        String replayedAll = version >= 100_000 ? WAITS_FOR_WAL : "true";
         String archive = version >= 120_000 ? "current_setting('restore_command') <> ''" : "false";
         return """
         SELECT r.standby, s.system_identifier::text AS system_id, pg_postmaster_start_time() AS started, pg_conf_load_time()::text AS loaded,
@@ -227,6 +230,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             CASE WHEN r.standby AND pg_last_wal_receive_lsn() IS NULL THEN %s ELSE false END AS replayed_all,
             pg_last_wal_replay_lsn()::text AS replayed, pg_last_xact_replay_timestamp() AS replayed_at,
             CASE WHEN r.standby THEN pg_is_wal_replay_paused() ELSE false END AS paused,
+          r.standby AND pg_last_wal_receive_lsn() IS DISTINCT FROM pg_last_wal_replay_lsn() AND %s AS conflict,
             current_setting('wal_log_hints') = 'on' OR current_setting('data_checksums') = 'on' AS rewindable,
             current_setting('synchronous_standby_names') AS sync_names,
             current_setting('synchronous_commit') AS sync_commit,
@@ -241,6 +245,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                 .formatted(
                         written,
                         replayedAll,
+                        version >= 100_000 ? ConflictingQueries.EXIST : "false",
                         HAS_COMMIT_DEFAULTS,
                         conninfo,
                         archive,

@@ -33,6 +33,21 @@ public final class WalStream {
     public static @Nullable ByteBuffer read(
             Connection replication, Timeline timeline, Lsn start, int length)
             throws SQLException, InterruptedException {
+        ByteBuffer wal = ByteBuffer.allocate(length);
+        return copy(replication, timeline, start, length, wal::put) ? wal.flip() : null;
+    }
+
+    /// Receives consecutive parts of the WAL.
+    public interface Sink<E extends Exception> {
+        void write(byte[] bytes, int offset, int length) throws E;
+    }
+
+    /// The same for any amount. The timeout applies to each message.
+    ///
+    /// @return false if the server does not have these bytes yet
+    public static <E extends Exception> boolean copy(
+            Connection replication, Timeline timeline, Lsn start, long length, Sink<E> sink)
+            throws SQLException, InterruptedException, E {
         try {
             CopyDual stream =
                     replication
@@ -41,20 +56,20 @@ public final class WalStream {
                             .copyDual(
                                     "START_REPLICATION PHYSICAL %s TIMELINE %s"
                                             .formatted(start, timeline));
-            ByteBuffer wal = ByteBuffer.allocate(length);
+            long left = length;
             long end = System.nanoTime() + ANSWER.toNanos();
-            while (wal.hasRemaining() && System.nanoTime() - end < 0) {
+            while (left > 0 && System.nanoTime() - end < 0) {
                 byte[] message = stream.readFromCopy(false);
                 if (message == null) {
                     Thread.sleep(POLL);
                 } else if (message[0] == 'w') {
-                    wal.put(
-                            message,
-                            HEADER_BYTES,
-                            Math.min(wal.remaining(), message.length - HEADER_BYTES));
+                    int part = (int) Math.min(left, message.length - HEADER_BYTES);
+                    sink.write(message, HEADER_BYTES, part);
+                    left -= part;
+                    end = System.nanoTime() + ANSWER.toNanos();
                 }
             }
-            return wal.hasRemaining() ? null : wal.flip();
+            return left == 0;
         } finally {
             Sql.abort(replication);
         }

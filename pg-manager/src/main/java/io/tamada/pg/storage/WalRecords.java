@@ -7,6 +7,7 @@ import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.settings.Binaries;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -86,6 +87,17 @@ public final class WalRecords {
             throws InterruptedException {
         Matcher m = NO_RECORD_AT.matcher(dump(timeline, start, 2, atMost).err());
         return m.find() ? Lsn.parse(m.group(1)) : null;
+    }
+
+    /// Whether a complete record starts at or after the position, or that cannot be ruled out.
+    public boolean mayContinue(Timeline timeline, Lsn from, long segmentSize, Duration atMost)
+            throws InterruptedException {
+        if (!Files.exists(
+                data.walDirectory().resolve(WalSegment.name(timeline, from, segmentSize)))) {
+            return false;
+        }
+        CommandResult result = dump(timeline, from, 1, atMost);
+        return result.isInconclusive() || parse(result.out()) != null;
     }
 
     private CommandResult dump(Timeline timeline, Lsn start, int records, Duration atMost)

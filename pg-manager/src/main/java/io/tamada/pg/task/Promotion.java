@@ -20,8 +20,10 @@ import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.ShellWords;
+import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.timeline.HistoryFiles;
+import io.tamada.pg.timeline.ResentSegment;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,17 +38,8 @@ public final class Promotion {
     private static final String LEASE_LOST = "lost the leader lease: not promoted";
     private static final Duration POLL = Duration.ofMillis(5);
 
+    /// `max_standby_streaming_delay` may be unlimited.
     private static final Duration CONFLICT_WAIT = Duration.ofSeconds(2);
-
-    /// Recovery waits for conflicting queries for up to `max_standby_streaming_delay`, which may be
-    /// unlimited.
-    private static final String END_CONFLICTS =
-"""
-SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-WHERE backend_type = 'client backend' AND xact_start IS NOT NULL AND pid <> pg_backend_pid()
-AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
-AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin', 'Buffer')))\
-""";
 
     private final TimeSource time;
     private final Job configuring;
@@ -96,6 +89,7 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
+            ResentSegment.complete(instance.data);
             new HistoryFiles(instance.data).skip(instance, task.skipped());
             if (target.pinForPromotion(instance, task.skipped()) && !restarted(restart)) {
                 return new TaskResult.Failed(
@@ -174,7 +168,7 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
             Deadline conflicts = Deadline.after(time, CONFLICT_WAIT);
             while (inRecovery(instance)) {
                 if (conflicts.hasPassed() && instance.data.version().atLeast(100_000)) {
-                    instance.sql.execute(END_CONFLICTS);
+                    instance.sql.execute(ConflictingQueries.END);
                     conflicts = Deadline.after(time, CONFLICT_WAIT);
                 }
                 if (meter.hasStalledFor(timeout)) {

@@ -23,6 +23,8 @@ import io.tamada.pg.server.TemporaryLogin;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.timeline.LeaderHistory;
+import io.tamada.pg.timeline.ResentSegment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,6 +126,7 @@ public final class ServerStart {
                 instance.intents.delete();
             }
             instance.data.closeToOthers();
+            ResentSegment.completeBeforeStart(instance.data);
             Parameters parameters = write(instance, mode);
             TemporaryLogin.remove(instance);
             makeDirectories(parameters);
@@ -159,6 +162,9 @@ public final class ServerStart {
             case Mode.Standby(Upstream upstream, boolean leading) -> {
                 ServerRole.Source source = new ServerRole.Source(upstream, leading);
                 new Backlog(instance).record();
+                if (RecoverySettings.readsArchive(instance.settings, memory.ordered.cluster())) {
+                    LeaderHistory.fetch(instance, upstream);
+                }
                 memory.role.startsAsStandby(source);
                 yield configuration.writeForStart(
                         instance,

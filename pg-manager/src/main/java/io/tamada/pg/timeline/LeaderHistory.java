@@ -1,0 +1,142 @@
+package io.tamada.pg.timeline;
+
+import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.sql.SqlProbe;
+import io.tamada.pg.sql.WalStream;
+import io.tamada.pg.storage.ControlFile;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.SourceHistory;
+import io.tamada.pg.storage.WalSegment;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.Statement;
+
+/// Tells a restored backup the history of its upstream, before its first start.
+///
+/// Recovery reads the archive before it connects, and the archive may not have the leader's
+/// timeline yet. Without the history file, recovery would follow an abandoned timeline. Without the
+/// first segment, it would fall back on the parent's, and replay that past the fork point.
+public final class LeaderHistory {
+    private static final System.Logger LOG = System.getLogger(LeaderHistory.class.getName());
+
+    /// `pg_waldump` reads the header of any segment in the directory.
+    private static final int SEGMENT_HEADER_BYTES = 40;
+
+    private LeaderHistory() {}
+
+    /// A failure is only logged: the archive usually has these files, and the data is compared with
+    /// the leader's when the server runs.
+    public static void fetch(PostgresInstance instance, Upstream upstream)
+            throws InterruptedException {
+        ServerAddress address = RecoverySettings.address(upstream, instance.settings);
+        if (address == null || !instance.data.hasBackupLabel()) {
+            return;
+        }
+        try {
+            ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
+            if (control != null) {
+                fetch(instance.data, SourceCheck.replication(instance, address), control);
+            }
+        } catch (IOException | SQLException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not fetch the timeline history from {0}, so recovery relies on the archive: {1}",
+                    address.urlForm(),
+                    Errors.text(e));
+        }
+    }
+
+    private static void fetch(DataDirectory data, Sql.Target source, ControlFile.Read control)
+            throws IOException, SQLException, InterruptedException {
+        Timeline own = control.control().latestTimeline();
+        try (Connection connection = Sql.open(source)) {
+            SourceHistory theirs = SourceHistory.read(connection);
+            if (!theirs.systemId().equals(control.control().systemId().value())
+                    || theirs.history().switches().stream()
+                            .noneMatch(fork ->
+                                    fork.parent().equals(own)
+                                            && fork.at().isAfter(control.control().checkpoint()))) {
+                return;
+            }
+            for (int timeline = own.value() + 1;
+                    timeline <= theirs.timeline().value();
+                    timeline++) {
+                fetchHistory(data, connection, timeline);
+            }
+            fetchFirstSegment(data, connection, theirs, control.segmentSize());
+        }
+    }
+
+    private static void fetchHistory(DataDirectory data, Connection source, int timeline)
+            throws IOException, SQLException {
+        try (Statement statement = source.createStatement();
+                ResultSet file = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
+            if (file.next()) {
+                DurableFiles.write(
+                        data.walDirectory().resolve(HistoryFiles.name(timeline)),
+                        SqlProbe.text(file, "content"),
+                        DurableFiles.permissionsIn(data.root()));
+            }
+        } catch (SQLException e) {
+            // A number that the leader has passed over may be only in the archive.
+            if (!WalStream.isGone(e)) {
+                throw e;
+            }
+        }
+    }
+
+    /// Fetches the segment up to the fork point, as a WAL receiver would have. The stream brings
+    /// the rest, and a complete copy in the archive takes precedence.
+    private static void fetchFirstSegment(
+            DataDirectory data, Connection source, SourceHistory theirs, long size)
+            throws IOException, SQLException, InterruptedException {
+        Lsn fork = theirs.history().last().at();
+        Lsn start = Lsn.of(fork.value() & -size);
+        Path file = data.walDirectory().resolve(WalSegment.name(theirs.timeline(), start, size));
+        if (Files.exists(file)) {
+            return;
+        }
+        Path staged = file.resolveSibling(file.getFileName() + ".fetching");
+        DurableFiles.write(staged, "", DurableFiles.permissionsIn(data.root()));
+        try (FileChannel out = FileChannel.open(staged, StandardOpenOption.WRITE)) {
+            out.write(ByteBuffer.allocate(1), size - 1);
+            long length = Math.max(fork.minus(start), SEGMENT_HEADER_BYTES);
+            if (!WalStream.copy(
+                    source,
+                    theirs.timeline(),
+                    start,
+                    length,
+                    Channels.newOutputStream(out)::write)) {
+                throw new SQLTimeoutException("timed out reading " + file.getFileName());
+            }
+            out.force(false);
+            DurableFiles.move(staged, file);
+        } catch (SQLException e) {
+            // A server removes a segment only after it has been archived.
+            if (!WalStream.isGone(e)) {
+                throw e;
+            }
+        } finally {
+            Files.deleteIfExists(staged);
+        }
+    }
+}
