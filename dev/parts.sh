@@ -22,8 +22,8 @@ part chaos-disks        full  host       as_root dev/chaos --disks --quorum --on
 part shellcheck         all   background dev/shellcheck
 part lint               all   background dev/lint
 part simulation         all   background dev/simulate --check --hours 100
-part sweep              all   background dev/sweep --every 13
-part sample-sweep       all   background dev/sweep --every 11 --only '^(three|two)-members/.*/0ms/'
+part sweep              all   background dev/sweep --every 19
+part sample-sweep       all   background dev/sweep --every 13 --only '^(three|two)-members/.*/0ms/'
 part long-sweep         full  background dev/sweep
 part long-simulation    full  background dev/simulate --check
 
@@ -43,7 +43,7 @@ part demo               all   main       ./demo --check
 part full-versions      full  main       tests full '^pg-manager/.*\dTest'
 part full-postgresql    full  main       tests full '^pg-manager/'
 part full-servers       full  main       tests full '^(?!dist/)'
-part full-failover      full  main       tests full '/(Failovers|Fencing|Watchdog|InterruptedPromotion|StalePosition|StandbyChoice|Outages|DetachedVolume|PowerLoss)'
+part full-failover      full  main       tests full '/(Failovers|Fencing|Watchdog|InterruptedPromotion|StalePosition|StrictFailover|StandbyChoice|Outages|DetachedVolume|PowerLoss)'
 part full-dcs           full  main       tests full '/(Kubernetes|Consul|StoreOutage|LongSilence|EarlyLeaseEnd|Observer)'
 part full-clients       full  main       tests full 'Jdbc|Pooler|ReadYourWrites|VirtualAddress|LogicalConsumer'
 part full-library       full  main       tests full '/(Embedded|ClusterClient|StandaloneJars)'

@@ -2,6 +2,8 @@ package io.tamada.dcs.health;
 
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.Sites;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,21 +162,55 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
         if (!health.failover().isPossible()) {
             return new Claim(id, false, health.failover().sentence());
         }
-        long standbys =
+        List<MemberName> standbys =
                 facts.members().stream()
                         .filter(m ->
                                 !facts.view().leader().isHeldBy(m.name())
                                         && !m.tags().noSync()
                                         && "streaming".equals(m.replicationState()))
-                        .count();
-        return facts.settings().replication().isStrict()
-                        && !facts.settings().isStandbyCluster()
-                        && standbys < 2
-                ? new Claim(
+                        .map(MemberStatus::name)
+                        .toList();
+        ReplicationMode mode = facts.settings().replication();
+        if (mode.isSynchronous() && !facts.settings().isStandbyCluster()) {
+            if (mode.isStrict() && standbys.size() < 2) {
+                return new Claim(
                         id,
                         false,
-                        "strict mode would block commits, because no other standby could become synchronous")
-                : new Claim(id, true, "a failover would succeed, and commits would not be blocked");
+                        "strict mode would block commits, because no other standby could become synchronous");
+            }
+            String delay = delayAfterFailover(facts, health.failover().candidates(), standbys);
+            if (delay != null) {
+                return mode.isStrict()
+                        ? new Claim(
+                                id,
+                                false,
+                                "after a failover, strict mode would block commits " + delay)
+                        : new Claim(
+                                id,
+                                true,
+                                "after a failover, commits would wait for up to 15 s, and then be on one host alone "
+                                        + delay);
+            }
+        }
+        return new Claim(id, true, "a failover would succeed, and commits would not be blocked");
+    }
+
+    /// A standby connects to a new primary only when it has replayed all its WAL.
+    ///
+    /// @return null if every candidate would have a standby that replays at once, or none at all
+    private static @Nullable String delayAfterFailover(
+            HealthFacts facts, List<String> candidates, List<MemberName> standbys) {
+        for (String candidate : candidates) {
+            List<MemberName> others =
+                    standbys.stream().filter(name -> !name.value().equals(candidate)).toList();
+            if (!others.isEmpty()
+                    && others.stream().allMatch(name -> facts.report(name).replayDelay() != null)) {
+                return "until %s has replayed its WAL: %s"
+                        .formatted(
+                                others.getFirst(), facts.report(others.getFirst()).replayDelay());
+            }
+        }
+        return null;
     }
 
     private static MemberReport leader(HealthFacts facts) {

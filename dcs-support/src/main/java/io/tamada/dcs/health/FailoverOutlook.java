@@ -8,12 +8,15 @@ import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.Sites;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.policy.election.Candidates;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +78,9 @@ public record FailoverOutlook(
             // has all commits.
             found.removeIf(o ->
                     (o.reason() == Reason.NO_WAL && serving == null)
-                            || (o.reason() == Reason.NOT_SYNCHRONOUS && rules.needsQuorum()));
+                            || (o.reason() == Reason.NOT_SYNCHRONOUS && rules.needsQuorum())
+                            || (o.reason() == Reason.NOT_IN_FAILSAFE
+                                    && joinsUnlisted(facts, name)));
             objections.put(name.value(), List.copyOf(found));
             if (found.isEmpty() && answer instanceof Answered a) {
                 eligible.put(name.value(), a);
@@ -91,6 +96,9 @@ public record FailoverOutlook(
             obstacle = "no candidate can write to the DCS";
         }
 
+        if (obstacle.isEmpty() && serving != null) {
+            obstacle = ofVoters(facts, rules);
+        }
         Claim dcs = Claim.dcsSurvives(facts, voters);
         if (obstacle.isEmpty() && voters != null && !dcs.isProven()) {
             obstacle = dcs.observation();
@@ -107,6 +115,38 @@ public record FailoverOutlook(
                 !Claim.commitsSurvive(facts).isProven(),
                 "",
                 objections);
+    }
+
+    /// A member that `/sync` names joins the race when no listed member can be running as a
+    /// primary.
+    private static boolean joinsUnlisted(HealthFacts facts, MemberName name) {
+        return facts.eligibility().isSynchronous()
+                && facts.view().sync().value().includes(name)
+                && Candidates.failsafePeers(facts.view(), name).stream()
+                        .allMatch(peer ->
+                                facts.report(peer.name()).answer() instanceof Answered a
+                                        && a.inRecovery());
+    }
+
+    /// Returns why the last commit may be on no candidate; empty if every commit reaches one.
+    private static String ofVoters(HealthFacts facts, Eligibility rules) {
+        SyncState sync = facts.view().sync().value();
+        List<String> unfit =
+                sync.standbys().stream()
+                        .filter(name ->
+                                rules.first(
+                                                name,
+                                                facts.report(name).answer(),
+                                                Set.of(Reason.NOFAILOVER, Reason.OBSTACLE))
+                                        != null)
+                        .map(MemberName::value)
+                        .toList();
+        return rules.isSynchronous()
+                        && !unfit.isEmpty()
+                        && unfit.size() >= sync.standbys().size() - sync.quorum()
+                ? "the last commit may be only on %s, which cannot be promoted"
+                        .formatted(String.join(" and ", unfit))
+                : "";
     }
 
     /// The order of an election: WAL position, site, priority.

@@ -13,6 +13,7 @@ import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.policy.election.Obstacles;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     public static final String REPLAYING = "replaying";
 
     /// The field with the reasons for `watchdog_failed`.
-    public static final String OBSTACLES = "promotion_obstacles";
+    public static final String OBSTACLES = Obstacles.FIELD;
 
     /// The field with the names of members that this one has seen leave, while they have slots.
     public static final String ABSENT = "absent_members";
@@ -169,6 +170,17 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     /// Returns one observation; null if the member does not report it.
     @Nullable Object observed(String name) {
         return own().get(OBSERVED) instanceof Map<?, ?> all ? all.get(name) : null;
+    }
+
+    /// Returns why the standby holds back its replay on purpose; null if it does not.
+    @Nullable String replayDelay() {
+        if (document.get("xlog") instanceof Map<?, ?> xlog
+                && Boolean.TRUE.equals(xlog.get("paused"))) {
+            return "its replay is paused";
+        }
+        return observed("recovery_min_apply_delay") instanceof String delay
+                ? "recovery_min_apply_delay is " + delay
+                : null;
     }
 
     /// Whether the last check with this name has completed.

@@ -371,4 +371,67 @@ class ClusterHealthTest {
         assertThat(expect(State.DEGRADED, "cluster dcs_unreachable").failover().isPossible())
                 .isFalse();
     }
+
+    private Claim writesSurvive() {
+        return Claim.all(facts(), voters).stream()
+                .filter(claim -> claim.id().equals("writes_survive_host_loss"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aVoterThatCannotLeadMayHaveTheOnlyCopyOfACommit() {
+        config.put("synchronous_mode", "quorum");
+        standby(
+                C,
+                END,
+                STREAMING
+                        + ", 'watchdog_failed': true, 'tamada': {'promotion_obstacles': ['watchdog']}");
+
+        view.sync(SyncState.of(A, List.of(B, C), 1));
+        assertThat(writesSurvive().holds()).isFalse();
+        assertThat(writesSurvive().observation())
+                .endsWith("may be only on c, which cannot be promoted");
+
+        view.sync(SyncState.of(A, List.of(B, C), 0));
+        assertThat(writesSurvive().holds()).isTrue();
+    }
+
+    @Test
+    void theCostOfDelayedReplayIsKnownBeforehand() {
+        config.put("synchronous_mode", "quorum");
+        view.sync(SyncState.of(A, List.of(B), 0));
+        standby(
+                C,
+                END,
+                STREAMING
+                        + ", 'tags': {'nofailover': true}, 'tamada': {'observed': {'recovery_min_apply_delay': '1h'}}");
+        assertThat(writesSurvive().holds()).isTrue();
+        assertThat(writesSurvive().observation())
+                .contains("on one host alone until c has replayed", "is 1h");
+
+        config.put("synchronous_mode_strict", true);
+        assertThat(writesSurvive().holds()).isFalse();
+
+        report(
+                C,
+                "'state': 'running', 'timeline': 1, 'xlog': {'received_location': %d, 'paused': true}, %s"
+                        .formatted(END, STREAMING));
+        assertThat(writesSurvive().observation())
+                .contains("would block commits", "its replay is paused");
+    }
+
+    @Test
+    void aSynchronousStandbyOutsideTheFailsafeListNeedsAnAnswerOfEveryListedMember() {
+        config.putAll(Map.of("synchronous_mode", true, "failsafe_mode", true));
+        view.leader(LeaderKey.free())
+                .sync(SyncState.of(A, List.of(B), 0))
+                .failsafe(FailsafeList.ofAll(Map.of(A, "http://a", C, "http://c")));
+        reports.remove(A);
+        assertThat(ClusterHealth.of(facts()).failover().obstacle())
+                .contains("b is not in the failsafe list");
+
+        view.failsafe(FailsafeList.ofAll(Map.of(A, "http://a#stopped", C, "http://c")));
+        assertThat(ClusterHealth.of(facts()).failover().candidates()).containsExactly("b");
+    }
 }

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// @param site the site of the local member; null for none
 /// @param commitsWait whether commits are known to wait for a synchronous standby
 /// @param asynchronousDefaults whether a role or a database may commit without waiting for one
+/// @param recoveryConflict whether a standby's replay waits for a query
 /// @param hostFault what keeps the agent from reading or starting the server; null for nothing
 /// @param health other properties of the server
 /// @param ping the failsafe consent last given to a primary; null if there is none
@@ -71,6 +72,7 @@ public record Observation(
         @Nullable String site,
         boolean commitsWait,
         boolean asynchronousDefaults,
+        boolean recoveryConflict,
         @Nullable HostFault hostFault,
         ServerHealth health,
         @Nullable FailsafePromise ping,
@@ -111,6 +113,7 @@ public record Observation(
                 site,
                 commitsWait,
                 asynchronousDefaults,
+                recoveryConflict,
                 hostFault,
                 health,
                 ping,

@@ -38,6 +38,7 @@ final class PolicyStateUpdater {
                 RequestState.restore(d, view);
             }
             RequestState.update(d, view);
+            RewindState.update(d, view);
             ClusterState.update(d, view);
             LeaseState.update(d, view);
             FailsafeListState.update(d, view);

@@ -135,7 +135,7 @@ public enum Rule {
     CANDIDATE_GOES_FIRST("waiting for the requested candidate %s to take over"),
     OTHERS_GO_FIRST("waiting for another member to take over, as requested"),
     ASK_VOTES("requesting votes from %s"),
-    ASK_FAILSAFE_MEMBERS("the former leader has stopped: checking whether %s run as standbys"),
+    ASK_FAILSAFE_MEMBERS("checking whether the failsafe members %s run as standbys"),
     TOO_FEW_VOTES(
             "not promoting without the votes of %s of the %s failsafe members, because a primary may be running with majority consent; if they are permanently lost, turn failsafe_mode off and request a failover to a remaining member"),
     FAILSAFE_LIST_CHANGED(
@@ -218,6 +218,7 @@ public enum Rule {
     CLONE_FOR_MISSING_WAL("reinitializing because WAL is missing: %s"),
     PROBE_LEADER("the leader lease is about to expire: checking whether %s is reachable"),
     RESUME_REPLAY("resuming paused WAL replay"),
+    END_CONFLICTS("ending the queries that hold up WAL replay: %s"),
     FOLLOWS("no action. I am ({me}), a secondary, and following a leader (%s)"),
     FOLLOWS_STANDBY_LEADER(
             "no action. I am ({me}), a secondary, and following a standby leader (%s)"),

@@ -178,6 +178,7 @@ final class Observer {
                         site,
                         facts.commitsWait(),
                         facts.asynchronousDefaults(),
+                        facts.recoveryConflict(),
                         facts.hostFault(),
                         facts.health(),
                         voteState.promiseToAnother(),

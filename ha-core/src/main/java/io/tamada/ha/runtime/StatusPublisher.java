@@ -401,6 +401,11 @@ final class StatusPublisher {
         if (!seen.data().location().isEmpty()) {
             own.put(MemberStatus.LOCATION, String.join(" ", new TreeSet<>(seen.data().location())));
         }
+        if (!now.obstacles().isEmpty()) {
+            own.put(
+                    Obstacles.FIELD,
+                    now.obstacles().stream().sorted().map(PromotionObstacle::code).toList());
+        }
         if (now.lineage().isKnown()) {
             own.put(MemberStatus.LINEAGE, now.lineage().toString());
         }

@@ -137,7 +137,7 @@ class FollowerRulesTest {
     @Test
     void a_standby_that_starts_and_waits_for_wal_of_a_former_leader_is_pointed_at_the_new_one() {
         Turn turn = given().startingFrom(upstreamOf("c")).turn();
-        turn.goes(Rule.FOLLOW, Rule.NOT_READY_TO_FOLLOW);
+        turn.goes(Rule.COMPARE_WITH_LEADER, Rule.FOLLOW, Rule.NOT_READY_TO_FOLLOW);
         assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
     }
 
@@ -234,9 +234,14 @@ class FollowerRulesTest {
 
     // ---- whom to follow
 
+    private static Given cHasWon() {
+        return given().member("c", m -> m.timeline(Timeline.FIRST).position(Lsn.of(1000)))
+                .leader("c");
+    }
+
     @Test
     void a_new_leader_is_followed() {
-        Turn turn = given().leader("c").turn();
+        Turn turn = cHasWon().turn();
         turn.passes(Rule.FOLLOW);
         assertThat(turn.ordered(Rule.FOLLOW))
                 .isEqualTo(new PostgresOrder.Follow(upstreamOf("c"), false));
@@ -245,12 +250,12 @@ class FollowerRulesTest {
 
     @Test
     void a_new_leader_is_followed_in_pause_too() {
-        given().paused().leader("c").turn().passes(Rule.FOLLOW);
+        cHasWon().paused().turn().passes(Rule.FOLLOW);
     }
 
     @Test
     void where_a_reload_is_not_enough_the_server_is_restarted() {
-        given().leader("c")
+        cHasWon()
                 .orderEnds(Rule.FOLLOW, new OrderResult.NeedsRestart("version 11"))
                 .turn()
                 .begins(
@@ -261,7 +266,7 @@ class FollowerRulesTest {
 
     @Test
     void an_order_to_follow_that_failed_is_given_again_in_the_next_turn() {
-        given().leader("c")
+        cHasWon()
                 .orderEnds(Rule.FOLLOW, new OrderResult.Failed("disk full"))
                 .turn()
                 .goes(Rule.FOLLOW, Rule.FOLLOWS);

@@ -694,6 +694,7 @@ final class Given {
                 Sites.of(view, A),
                 commitsWait,
                 asynchronousDefaults,
+                recoveryConflict,
                 hostFault,
                 health,
                 ping,
@@ -708,6 +709,7 @@ final class Given {
     private boolean orphaned;
     boolean commitsWait;
     boolean asynchronousDefaults;
+    boolean recoveryConflict;
     private UpgradeView.@Nullable Run step;
 
     Given upgrade(UpgradeRecord record) {

@@ -32,7 +32,7 @@ class PauseRulesTest {
     @Test
     void a_running_standby_is_not_stopped_for_a_rewind() {
         Turn turn = given().paused().rewind(new RewindState.Needed("ahead", true)).turn();
-        turn.goes(Rule.WAIT_FOR_RESUME);
+        turn.goes(Rule.FOLLOW, Rule.WAIT_FOR_RESUME);
         assertThat(turn.last().says()).contains("rewind");
     }
 

@@ -346,7 +346,14 @@ class PromotionIdentityRulesTest {
     @Test
     void a_new_leader_is_followed_before_its_promotion_only_on_the_same_branch() {
         Supplier<Given> standby =
-                () -> on(given(), LATER, 1000).member("b", m -> m.role(MemberRole.REPLICA));
+                () ->
+                        on(given(), LATER, 1000)
+                                .member(
+                                        "b",
+                                        m ->
+                                                m.role(MemberRole.REPLICA)
+                                                        .timeline(Timeline.of(LATER.timeline()))
+                                                        .position(Lsn.of(1000)));
 
         publishes(standby.get(), "b", LATER).turn().passes(Rule.FOLLOW);
         publishes(standby.get(), "b", EARLIER)

@@ -108,7 +108,8 @@ final class Remembered {
                         waitingSinceNanos,
                         from.waits().stopping(),
                         from.waits().unsettled(),
-                        from.waits().nameTaken()),
+                        from.waits().nameTaken(),
+                        from.waits().awaited()),
                 new RequestState(
                         scheduledRestart,
                         syncDutyReleasedAtNanos,

@@ -10,6 +10,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.agent.Waits;
 import io.tamada.ha.policy.recovery.ConnectionRules;
 import io.tamada.ha.policy.recovery.RewindState;
@@ -139,6 +140,40 @@ class ServerHealthRulesTest {
     }
 
     @Test
+    void a_winner_whose_start_stalls_gives_way_too() {
+        PostgresTask start = new PostgresTask.StartStandby(Upstream.none(), false, HOUR);
+        Given winner = promoting().running(start).starting(true, HOUR);
+        winner.stalledFor(Duration.ofSeconds(39)).turn().holds(Rule.KEEPS_LEASE_DURING_TASK);
+        winner.stalledFor(Duration.ofSeconds(40)).turn().fences(Rule.PROMOTION_STALLED);
+        promoting()
+                .idle()
+                .starting(true, HOUR)
+                .stalledFor(Duration.ofSeconds(40))
+                .turn()
+                .fences(Rule.PROMOTION_STALLED);
+    }
+
+    @Test
+    void a_winner_whose_server_dies_in_each_promotion_gives_way() {
+        promoting()
+                .idle()
+                .standbyDown()
+                .remember(m -> m.failedPromotions = 1)
+                .turn()
+                .ends(Rule.START_TO_PROMOTE);
+        Given winner = promoting().idle().standbyDown().remember(m -> m.failedPromotions = 2);
+        winner.turn().fences(Rule.PROMOTION_STALLED);
+        winner.turn().passes(Rule.RELEASE_STEPPING_DOWN);
+        promoting()
+                .without("c")
+                .idle()
+                .standbyDown()
+                .remember(m -> m.failedPromotions = 2)
+                .turn()
+                .ends(Rule.START_TO_PROMOTE);
+    }
+
+    @Test
     void the_synchronous_standbys_return_only_if_recovery_has_not_ended() {
         for (ControlData.State state :
                 List.of(ControlData.State.IN_ARCHIVE_RECOVERY, ControlData.State.IN_PRODUCTION)) {
@@ -177,7 +212,8 @@ class ServerHealthRulesTest {
 
     @Test
     void a_rewind_that_failed_at_once_is_not_repeated_at_once() {
-        given().rewind(new RewindState.Needed("forked", true))
+        given().postgres(Given.standby(1, 1000, Upstream.none(), null))
+                .rewind(new RewindState.Needed("forked", true))
                 .ended(
                         new PostgresTask.Rewind(Given.upstreamOf("b")),
                         new TaskResult.Failed("no login", true))

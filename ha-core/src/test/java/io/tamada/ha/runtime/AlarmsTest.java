@@ -120,6 +120,7 @@ class AlarmsTest {
                         null,
                         false,
                         false,
+                        false,
                         null,
                         ServerHealth.UNKNOWN,
                         null,

@@ -97,6 +97,7 @@ class JournalFileTest {
                 null,
                 false,
                 false,
+                false,
                 null,
                 ServerHealth.UNKNOWN,
                 null,

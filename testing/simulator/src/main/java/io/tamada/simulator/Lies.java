@@ -283,6 +283,7 @@ final class Lies {
                 o.site(),
                 o.commitsWait(),
                 o.asynchronousDefaults(),
+                o.recoveryConflict(),
                 o.hostFault(),
                 o.health(),
                 ping,

@@ -43,23 +43,52 @@ public final class Mutants {
 
     /// Mutants that usually survive the default budget, with the reason.
     private static final Map<String, String> ELUSIVE =
-            Map.of(
-                    "refusal-unheard",
-                    "the loop reads the leader key as well, and drops a lease that the DCS does not show as its own",
-                    "follows-another-branch",
-                    "members reserve timeline numbers, so two branches rarely share one; DivergedTimelinesTest catches it",
-                    "local-commits-wait",
-                    "random clusters have no synchronous_commit = local; SweepTest catches it",
-                    "later-timeline-is-unused",
-                    "it needs a loss just after a promotion; RelaxedRulesTest catches it",
-                    "vouches-for-less",
-                    "it needs a nofailover voter that is ahead; SweepTest catches it",
-                    "unreachable-has-stopped",
-                    "it needs a primary that runs by consent beside a lone candidate; RelaxedRulesTest catches it",
-                    "sync-replaces-failsafe",
-                    "it needs a strict primary that has lost its last standby and the DCS; RelaxedRulesTest catches it",
-                    "votes-with-old-position",
-                    "it needs an agent that is frozen across a loss; SweepTest catches it");
+            Map.ofEntries(
+                    Map.entry(
+                            "refusal-unheard",
+                            "the loop reads the leader key as well, and drops a lease that the DCS does not show as its own"),
+                    Map.entry(
+                            "follows-another-branch",
+                            "members reserve timeline numbers, so two branches rarely share one; DivergedTimelinesTest catches it"),
+                    Map.entry(
+                            "local-commits-wait",
+                            "random clusters have no synchronous_commit = local; SweepTest catches it"),
+                    Map.entry(
+                            "later-timeline-is-unused",
+                            "it needs a loss just after a promotion; RelaxedRulesTest catches it"),
+                    Map.entry(
+                            "vouches-for-less",
+                            "it needs a nofailover voter that is ahead; SweepTest catches it"),
+                    Map.entry(
+                            "unreachable-has-stopped",
+                            "it needs a primary that runs by consent beside a lone candidate; RelaxedRulesTest catches it"),
+                    Map.entry(
+                            "sync-replaces-failsafe",
+                            "it needs a strict primary that has lost its last standby and the DCS; RelaxedRulesTest catches it"),
+                    Map.entry(
+                            "votes-with-old-position",
+                            "it needs an agent that is frozen across a loss; SweepTest catches it"),
+                    Map.entry(
+                            "diverged-connects",
+                            "it needs a diverged member that is still a synchronous standby; SweepTest catches it"),
+                    Map.entry(
+                            "connects-before-promotion",
+                            "it needs a synchronous standby that is ahead of the winner; DivergedStandbyTest catches it"),
+                    Map.entry(
+                            "queries-hold-replay",
+                            "queries end with the other faults; SweepTest catches it"),
+                    Map.entry(
+                            "resent-segment-is-left",
+                            "it needs a loss just after a promotion; SweepTest catches it"),
+                    Map.entry(
+                            "former-leader-passed-over",
+                            "it needs a former leader far ahead that is late at the DCS; RelaxedRulesTest catches it"),
+                    Map.entry(
+                            "voter-leaves-failsafe",
+                            "it needs a successor that never returns; SweepTest catches it"),
+                    Map.entry(
+                            "obstacles-unseen",
+                            "it needs a standby without its watchdog; RelaxedRulesTest catches it"));
 
     private Mutants() {}
 
@@ -100,6 +129,7 @@ public final class Mutants {
         all.addAll(TrustingMutants.all());
         all.addAll(WaitingMutants.all());
         all.addAll(RelaxedMutants.all());
+        all.addAll(ReplicationMutants.all());
         return List.copyOf(all);
     }
 

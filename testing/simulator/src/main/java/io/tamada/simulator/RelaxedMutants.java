@@ -1,15 +1,23 @@
 package io.tamada.simulator;
 
+import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.policy.CoordinationStep;
+import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.election.Obstacles;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.RelayedPostgres;
 import io.tamada.ha.time.Deadline;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -69,6 +77,27 @@ final class RelaxedMutants {
                                                         .includes(o.me().name())
                                         ? Lies.without(o, "failsafe_mode")
                                         : o),
+                PolicyMutant.seeing(
+                        "former-leader-passed-over",
+                        "a candidate does not wait for a former leader, however far that is ahead",
+                        RelaxedMutants::formerLeaderIsNear),
+                PolicyMutant.deciding(
+                        "voter-leaves-failsafe",
+                        "a lost member leaves the failsafe list while /sync still names it",
+                        RelaxedMutants::withoutLostMembers),
+                PolicyMutant.seeing(
+                        "obstacles-unseen",
+                        "the leader chooses synchronous standbys that cannot be promoted",
+                        o ->
+                                Lies.view(
+                                        o,
+                                        b ->
+                                                b.members(
+                                                        b.build().members().values().stream()
+                                                                .map(
+                                                                        RelaxedMutants
+                                                                                ::withoutObstacles)
+                                                                .toList()))),
                 new Variant() {
                     @Override
                     public String name() {
@@ -90,6 +119,49 @@ final class RelaxedMutants {
                         };
                     }
                 });
+    }
+
+    private static Observation formerLeaderIsNear(Observation o) {
+        MemberName former = o.viewOrEmpty().sync().value().leader();
+        if (former == null || !(o.postgres() instanceof LocalPostgres.Standby own)) {
+            return o;
+        }
+        PeerAnswer answer = o.evidence().peers().get(former);
+        return Lies.peers(
+                o,
+                a ->
+                        a.equals(answer) && a.position().isAfter(own.position())
+                                ? Lies.at(a, own.position().plus(1))
+                                : a);
+    }
+
+    private static Decision withoutLostMembers(Observation o, Decision decision) {
+        if (decision
+                instanceof
+                Decision.Coordinate(
+                        var rule,
+                        CoordinationStep.Write(DcsEntry.Failsafe(FailsafeList list), var when))) {
+            Map<MemberName, String> members = new TreeMap<>(list.members());
+            if (members.keySet()
+                    .removeIf(name ->
+                            !name.equals(o.me().name()) && o.viewOrEmpty().member(name) == null)) {
+                return new Decision.Coordinate(
+                        rule,
+                        new CoordinationStep.Write(
+                                new DcsEntry.Failsafe(FailsafeList.ofAll(members)), when));
+            }
+        }
+        return decision;
+    }
+
+    private static MemberStatus withoutObstacles(MemberStatus member) {
+        return member.toBuilder()
+                .extra(
+                        member.extra()
+                                .patched(
+                                        ConfigDocument.of(
+                                                Collections.singletonMap(Obstacles.FIELD, null))))
+                .build();
     }
 
     /// Shows some peers as standbys with exactly the local WAL.

@@ -91,13 +91,14 @@ class RelaxedRulesTest {
 
     /// `b` wins after the loss of `a` and writes a failsafe list without it, but does not promote.
     /// `a` returns with WAL that nobody has confirmed, and `c` streams that from it. `c` is
-    /// `nofailover`, but still a voter because it has stood in for `b`.
+    /// `nofailover`, but still a voter because it has stood in for `b`. Earlier releases write such
+    /// a list.
     @Test
     void aFormerLeaderThatAFailedSuccessorHasUnlistedTakesOver() {
         for (Object failsafe : List.of(true, "quorum")) {
             Scenario s =
                     Scenario.of(
-                            Variant.PRODUCTION,
+                            Mutants.named("voter-leaves-failsafe"),
                             Scenario.setup(
                                     MEMBERS,
                                     Map.of(
@@ -191,5 +192,75 @@ class RelaxedRulesTest {
             assertThat(s.seconds() - stopped).isLessThan(Scenario.TTL / 3);
             assertThat(s.broken()).isEmpty();
         }
+    }
+
+    private static Scenario strict(Variant variant) {
+        return Scenario.of(
+                variant,
+                Scenario.setup(
+                        MEMBERS,
+                        Map.of("synchronous_mode", "quorum", "synchronous_mode_strict", true),
+                        Map.of(),
+                        true));
+    }
+
+    /// `a` is demoted with WAL that no standby has. It responds to them, but is late at the DCS.
+    private static String leaderAfterAnOutage(Variant variant, long aheadBytes) {
+        Scenario s = strict(variant);
+        s.stopClients();
+        s.passTtls(1);
+        s.happens(new Fault.StopStreaming("b"), new Fault.StopStreaming("c"));
+        s.pass(Duration.ofSeconds(1));
+        s.postgres("a").writeUncommitted(aheadBytes);
+        s.happens(new Fault.CutFromStore("a", Direction.BOTH));
+        s.happensFor(Duration.ofSeconds(2L * Scenario.TTL), new Fault.SilentStore());
+        s.passTtls(5);
+        s.ends(new Fault.CutFromStore("a", Direction.BOTH));
+        s.passTtls(1);
+        assertThat(s.broken()).isEmpty();
+        return s.primary();
+    }
+
+    @Test
+    void aFormerLeaderThatRespondsGoesFirstOnlyIfItIsFarAhead() {
+        assertThat(leaderAfterAnOutage(Variant.PRODUCTION, 37_000_000)).isEqualTo("a");
+        assertThat(leaderAfterAnOutage(Variant.PRODUCTION, 500_000)).isNotEqualTo("a");
+        assertThat(leaderAfterAnOutage(Mutants.named("former-leader-passed-over"), 37_000_000))
+                .isNotEqualTo("a");
+    }
+
+    /// `c` cannot be promoted, and is a few commits ahead of `b` when `a` is lost.
+    private static Scenario unpromotableIsAhead(Variant variant) {
+        Scenario s = strict(variant);
+        s.loseWatchdog("c");
+        s.passTtls(2);
+        s.happens(new Fault.StallWal("b"));
+        s.await("c to pass b", () -> s.data("c").position() > s.data("b").position());
+        s.pass(Duration.ofMillis(700));
+        s.happens(new Fault.PowerOff("a"));
+        s.ends(new Fault.StallWal("b"));
+        s.passTtls(3);
+        return s;
+    }
+
+    @Test
+    void aStandbyThatCannotLeadConfirmsNoCommitWhileAnotherCan() {
+        Scenario s = unpromotableIsAhead(Variant.PRODUCTION);
+
+        assertThat(s.primary()).isEqualTo("b");
+        assertThat(s.isWrittenToSoon()).isTrue();
+        assertThat(s.broken()).isEmpty();
+        assertThat(unpromotableIsAhead(Mutants.named("obstacles-unseen")).leaseHolder()).isNull();
+    }
+
+    @Test
+    void theAdviceOfAnUnlistedMemberAdmitsIt() {
+        Scenario s = unlistedBesideAPrimary(Variant.PRODUCTION);
+        assertThat(s.alarm("b")).contains("that list (a)", "edit-config -s failsafe_mode=false");
+
+        s.happens(new Fault.PowerOff("a"), new Fault.Configure("failsafe_mode", false));
+        s.passTtls(1);
+        assertThat(s.primary()).isEqualTo("b");
+        assertThat(s.broken()).isEmpty();
     }
 }

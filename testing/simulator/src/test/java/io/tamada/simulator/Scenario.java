@@ -163,6 +163,14 @@ final class Scenario {
                         "{\"leader\":\"%s\",\"site\":\"%s\"}".formatted(primary(), site));
     }
 
+    void loseWatchdog(String member) {
+        machine(member).guard().lose();
+    }
+
+    long acknowledged() {
+        return clients.acknowledged();
+    }
+
     void stopClients() {
         clients.stop();
     }

@@ -14,6 +14,7 @@ import io.tamada.ha.policy.bootstrap.DuplicateName;
 import io.tamada.ha.policy.lease.FailsafeView;
 import io.tamada.ha.policy.recovery.ConnectionRules;
 import io.tamada.ha.policy.standby.FollowerRules;
+import io.tamada.ha.policy.standby.RecoveryConflicts;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -113,8 +114,10 @@ public final class RoutineWork {
                 return follow;
             }
         }
-        Decision configure = CommonRules.configureUntilDone(d);
-        // The keys of other members may have expired together with the leader key.
-        return configure != null ? configure : CommonRules.slots(d, view, !d.raceLasts(d.ttl()));
+        return d.firstIfAny(
+                () -> RecoveryConflicts.endForElection(d, view),
+                () -> CommonRules.configureUntilDone(d),
+                // The keys of other members may have expired together with the leader key.
+                () -> CommonRules.slots(d, view, !d.raceLasts(d.ttl())));
     }
 }

@@ -16,10 +16,12 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.bootstrap.IdentityRules;
+import io.tamada.ha.policy.election.Candidates;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Ensures that every wait ends or raises an alarm. A rule that holds is a wait unless it is listed
@@ -105,6 +107,16 @@ public final class Waits {
             return AlarmCode.NO_LEADER.problem(
                     "the cluster has no leader (" + step.says() + ")",
                     "compare their data, and name the member whose branch continues: tamadactl failover CLUSTER --candidate MEMBER");
+        }
+        if (rule == Rule.NOT_IN_FAILSAFE) {
+            return AlarmCode.NO_LEADER.problem(
+                    "the cluster has no leader (" + step.says() + ")",
+                    "start the members of that list (%s); only if none of them can be running as a primary, admit this one with: tamadactl edit-config -s failsafe_mode=false"
+                            .formatted(
+                                    Candidates.failsafePeers(seen.viewOrEmpty(), seen.me().name())
+                                            .stream()
+                                            .map(peer -> peer.name().value())
+                                            .collect(Collectors.joining(", "))));
         }
         if (rule == Rule.WAIT_FOR_RESUME) {
             return AlarmCode.LONG_WAIT.problem(

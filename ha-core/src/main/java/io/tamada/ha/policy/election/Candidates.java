@@ -16,6 +16,7 @@ import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.PeerAnswer.Silent;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.lease.FailsafeListRules;
 import io.tamada.ha.policy.recovery.Problems;
 import java.util.Collection;
 import java.util.List;
@@ -66,6 +67,19 @@ public final class Candidates {
             }
         }
         return peers;
+    }
+
+    /// Returns the members other than the candidate that may be running as a primary by failsafe
+    /// consent: those in the list that have not noted their stop.
+    public static List<Peer> failsafePeers(ClusterView view, MemberName candidate) {
+        FailsafeList list = view.failsafe().value();
+        Map<MemberName, Peer> current = members(candidate, view);
+        return list.members().entrySet().stream()
+                .filter(e ->
+                        !e.getKey().equals(candidate)
+                                && !FailsafeListRules.hasStopped(list, e.getKey()))
+                .map(e -> current.getOrDefault(e.getKey(), new Peer(e.getKey(), e.getValue())))
+                .toList();
     }
 
     static Eligibility eligibility(DecisionContext d, ClusterView view) {

@@ -224,6 +224,12 @@ final class Comparison {
             return Standing.OUT.because(ahead + " but is not a synchronous standby");
         }
         if (sync && state.isLeader(peer)) {
+            if (mayLead && a.position().minus(mine) > rules.lagMax()) {
+                // Sessions may have committed without waiting for a standby.
+                return Standing.GOES_FIRST.because(
+                        "%s is the former leader and is ahead by more than maximum_lag_on_failover, at %s"
+                                .formatted(peer, a.position()));
+            }
             return Standing.AHEAD.because(
                     peer + " is the former leader and is ahead at " + a.position());
         }

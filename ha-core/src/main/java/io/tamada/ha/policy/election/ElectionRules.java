@@ -6,7 +6,6 @@ import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
-import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Versioned;
@@ -25,7 +24,6 @@ import io.tamada.ha.policy.standby.StandbyState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for a cluster without a leader: acquire the lease, or leave it to a better candidate.
@@ -156,20 +154,11 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
                 || !d.raceLasts(d.ttl())) {
             return d.hold(Rule.NOT_IN_FAILSAFE);
         }
-        List<Peer> listed =
-                Candidates.allKnownPeers(d, view).values().stream()
-                        .filter(p -> view.failsafe().value().includes(p.name()))
-                        .toList();
         return d.firstIfAny(
-                () -> d.askMissing(Rule.ASK_FAILSAFE_MEMBERS, listed),
                 () ->
-                        listed.stream().allMatch(this::isStandby)
-                                ? null
-                                : d.hold(Rule.NOT_IN_FAILSAFE));
-    }
-
-    private boolean isStandby(Peer peer) {
-        return d.answerOf(peer.name()) instanceof PeerAnswer.Answered a && a.inRecovery();
+                        d.askMissing(
+                                Rule.ASK_FAILSAFE_MEMBERS, Candidates.failsafePeers(view, d.me())),
+                () -> Votes.allOthersFollow(d, view) ? null : d.hold(Rule.NOT_IN_FAILSAFE));
     }
 
     /// Whether this member is the former leader and the requested successor has not taken over. In

@@ -1,6 +1,7 @@
 package io.tamada.ha.policy.election;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
@@ -86,7 +87,15 @@ public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachabl
                 && last != null
                 && last.holder().equals(peer)
                 && last.vanishedNanos() != null
+                && !isFarAhead(d)
                 && probe.endedNanos - last.firstSeenNanos() > 0;
+    }
+
+    /// A former leader with that much more WAL goes first, so it is worth another request.
+    private static boolean isFarAhead(DecisionContext d) {
+        return d.seen.postgres() instanceof LocalPostgres.Standby standby
+                && d.seen.viewOrEmpty().status().optime().minus(standby.position())
+                        > d.seen.settings().maximumLagOnFailover();
     }
 
     /// Whether this peer has lately been unreachable as the leader, and has no member key since.

@@ -1,5 +1,6 @@
 package io.tamada.ha.policy.election;
 
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
@@ -11,7 +12,15 @@ import java.util.Set;
 /// Finds what keeps the local member from being promoted, so that the others do not wait for it.
 public final class Obstacles {
 
+    /// The field of the member key that lists them.
+    public static final String FIELD = "promotion_obstacles";
+
     private Obstacles() {}
+
+    /// Whether the member's key shows neither the tag `nofailover` nor an obstacle.
+    public static boolean mayLead(MemberStatus member) {
+        return !member.tags().noFailover() && member.extra().at(FIELD) == null;
+    }
 
     /// @param memory the state left by the last HA cycle
     public static Set<PromotionObstacle> of(Observation seen, Memory memory) {

@@ -89,7 +89,8 @@ public final class FailsafeListRules {
                 Rule.NOTE_STOP_IN_FAILSAFE, list, Precondition.at(view.failsafe().revision()));
     }
 
-    static boolean hasStopped(FailsafeList list, MemberName name) {
+    /// Whether the member has [noted its stop][#noteStop].
+    public static boolean hasStopped(FailsafeList list, MemberName name) {
         return list.members().getOrDefault(name, "").endsWith(STOPPED);
     }
 
@@ -129,6 +130,16 @@ public final class FailsafeListRules {
                         members.put(name, url);
                     }
                 });
+        if (!members.isEmpty() && Candidates.syncActive(d, view)) {
+            // A member that /sync names may be the only one that the voters confirm when it
+            // returns.
+            stored.members()
+                    .forEach((name, url) -> {
+                        if (view.sync().value().includes(name)) {
+                            members.putIfAbsent(name, url);
+                        }
+                    });
+        }
         if (!stored.isEmpty()
                 && view.status().reservation() != null
                 && d.seen.postgres().mayAcceptWrites()) {

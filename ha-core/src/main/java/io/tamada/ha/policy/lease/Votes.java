@@ -88,13 +88,7 @@ public final class Votes {
                         .noneMatch(name -> FailsafeListRules.hasStopped(list, name))) {
             return null;
         }
-        return d.askMissing(
-                Rule.ASK_FAILSAFE_MEMBERS,
-                Candidates.allKnownPeers(d, view).values().stream()
-                        .filter(p ->
-                                list.includes(p.name())
-                                        && !FailsafeListRules.hasStopped(list, p.name()))
-                        .toList());
+        return d.askMissing(Rule.ASK_FAILSAFE_MEMBERS, Candidates.failsafePeers(view, d.me()));
     }
 
     /// The override for a permanently lost majority: an operator turned failsafe mode off and

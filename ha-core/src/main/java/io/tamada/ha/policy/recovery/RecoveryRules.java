@@ -17,7 +17,7 @@ import io.tamada.ha.policy.leader.LeaderState;
 import io.tamada.ha.policy.leader.StalledPromotion;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.leader.SuccessionRules;
-import io.tamada.ha.policy.standby.FollowerRules;
+import io.tamada.ha.policy.standby.SharedHistory;
 import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
@@ -44,6 +44,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
                 () -> StorageRules.down(d),
                 () -> fault == null ? null : HostRules.handOver(d, view, fault),
                 this::afterFailedStart,
+                () -> StalledPromotion.afterCrashes(d, view),
                 d.seen.lease() != null ? this::leading : this::following);
     }
 
@@ -193,10 +194,23 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         if (repair != null) {
             return repair;
         }
-        // If the data could not be compared, start without an upstream and compare it when it runs.
         Upstream wanted = d.upstream(view, leader);
-        Upstream upstream = FollowerRules.isUncompared(d, wanted) ? Upstream.none() : wanted;
-        return d.startStandby(Rule.START_STANDBY, upstream, false, Upstreams.name(upstream));
+        // pg_rewind leaves no label if it has found nothing to do, which does not refute the
+        // comparison.
+        boolean unchanged =
+                d.memory.rewind instanceof RewindState.Rewound
+                        && !stopped.backupLabel()
+                        && !SharedHistory.isEvident(d, view);
+        if (!unchanged && !SharedHistory.isInDoubt(d, wanted)) {
+            return d.startStandby(Rule.START_STANDBY, wanted, false, Upstreams.name(wanted));
+        }
+        // The data is compared again when the task ends. A backup may need a stream to finish its
+        // start.
+        Duration timeout = stopped.backupLabel() ? RETRY : d.startTimeout();
+        return d.begin(
+                Rule.START_STANDBY,
+                new PostgresTask.StartStandby(Upstream.none(), false, timeout),
+                Upstreams.name(Upstream.none()));
     }
 
     /// Compares and rewinds data that may have diverged before a server starts on it. After a start
@@ -208,9 +222,11 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             StartState.skipsCrashRecovery(d, true);
             return d.begin(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
         }
-        if (!d.memory.rewind.wasExecuted()
-                && !(d.memory.rewind instanceof RewindState.Needed)
-                && !stopped.backupLabel()) {
+        boolean known =
+                stopped.backupLabel()
+                        ? SharedHistory.isEvident(d, view)
+                        : d.memory.rewind.wasExecuted();
+        if (!known && !d.memory.rewind.isOpen()) {
             RewindState.suspect(d);
         }
         return RewindRules.decide(d, view, leader);

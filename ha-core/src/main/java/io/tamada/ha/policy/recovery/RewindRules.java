@@ -94,6 +94,10 @@ public final class RewindRules {
         }
         switch (d.seen.evidence().divergence()) {
             case Divergence.None _ -> RewindState.found(d, new RewindState.NotNeeded());
+            // pg_rewind cannot work on a backup that has not been recovered.
+            case Divergence.Diverged(String reason, _)
+                    when d.seen.postgres() instanceof LocalPostgres.Stopped s && s.backupLabel() ->
+                    d.because("the backup must be recovered first: " + reason);
             case Divergence.Diverged(String reason, boolean rewindable) -> {
                 boolean repairable = rewindable && !Problems.isOnLaterTimeline(d.seen);
                 RewindState.found(d, new RewindState.Needed(reason, repairable));

@@ -1,9 +1,11 @@
 package io.tamada.ha.policy.recovery;
 
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import org.jspecify.annotations.Nullable;
 
 /// What is known about whether the local data can follow the leader.
 public sealed interface RewindState {
@@ -42,6 +44,13 @@ public sealed interface RewindState {
         return this instanceof Needed(_, boolean rewindable) && !rewindable;
     }
 
+    /// Returns why the data cannot follow the leader; null if it is not known to have diverged.
+    default @Nullable String divergence() {
+        return this instanceof Needed needed
+                ? needed.reason()
+                : this instanceof Failed failed ? failed.problem() : null;
+    }
+
     default boolean wasExecuted() {
         return this instanceof Rewound || this instanceof Failed;
     }
@@ -70,8 +79,26 @@ public sealed interface RewindState {
         }
     }
 
+    /// The next primary may continue the history that the last one had abandoned.
+    static void update(DecisionContext d, ClusterView view) {
+        ClusterView before = d.memory.cluster.lastHealthy();
+        if (d.memory.rewind.divergence() != null
+                && !d.memory.rewind.isForGood()
+                && before != null
+                && view.timeline() > before.timeline()
+                && !view.isLeaderless()) {
+            suspect(d);
+        }
+    }
+
     static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {
-        if (task instanceof PostgresTask.CrashRecovery) {
+        // A running standby shows the end of its WAL more exactly than its files did.
+        boolean started =
+                task instanceof PostgresTask.StartStandby
+                        && result.succeeded()
+                        && d.memory.rewind instanceof Needed(_, boolean rewindable)
+                        && rewindable;
+        if (started || task instanceof PostgresTask.CrashRecovery) {
             suspect(d);
         } else if (StartState.isCopy(task) && !keptData(d, result)) {
             trust(d);

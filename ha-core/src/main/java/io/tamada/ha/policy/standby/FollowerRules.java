@@ -70,10 +70,11 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         if (!waitsElsewhere) {
             return new MissingWalRules(d, view, leader).decide();
         }
+        boolean early = demandProof(wanted);
         boolean pending = d.memory.rewind.isPending() && d.notYet(Rule.FOLLOW);
         return d.firstIfAny(
                 () -> pending ? RewindRules.decide(d, view, leader) : null,
-                () -> isUncompared(d, wanted) ? null : repoint(d, wanted));
+                () -> early || SharedHistory.isInDoubt(d, wanted) ? null : repoint(d, wanted));
     }
 
     private @Nullable Decision standby(LocalPostgres.Standby standby) {
@@ -86,34 +87,79 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
             return null;
         }
         suspectNewTimeline(standby);
+        boolean moves = !wanted.equals(standby.upstream());
+        boolean early = moves && demandProof(wanted);
         Decision rewind = d.memory.rewind.isOpen() ? RewindRules.decide(d, view, leader) : null;
-        if (rewind != null) {
+        if (rewind instanceof Decision.Compare
+                || (rewind instanceof Decision.Begin && d.permits(rewind.rule()))) {
             return rewind;
         }
-        if (!wanted.equals(standby.upstream())) {
-            return isUncompared(d, wanted)
-                    ? d.first(
-                            () -> LeaderProbe.decide(d, view),
-                            () ->
-                                    d.holdFor(
-                                            LeaderProbe.limit(d, SOON),
-                                            Rule.DIVERGENCE_UNKNOWN,
-                                            "timelines must be compared before streaming starts"))
-                    : repoint(d, wanted);
+        if (SharedHistory.isRefuted(d, view) && !Upstream.none().equals(standby.upstream())) {
+            return d.firstIfAny(() -> repoint(d, Upstream.none()), () -> rewind);
         }
+        if (rewind != null || (d.memory.rewind.divergence() != null && !d.standbyCluster())) {
+            return rewind;
+        }
+        return d.firstIfAny(
+                () -> RecoveryConflicts.endForCommits(d),
+                () -> resumeReplay(standby),
+                () ->
+                        moves && (early || SharedHistory.isInDoubt(d, wanted))
+                                ? awaitComparison()
+                                : null,
+                () -> moves ? repoint(d, wanted) : new MissingWalRules(d, view, leader).decide());
+    }
+
+    /// Schedules a comparison before a change of the upstream, because the last one was with an
+    /// earlier leader.
+    ///
+    /// @return whether that must wait for the leader's promotion
+    private boolean demandProof(Upstream wanted) {
+        if (wanted.isNone()
+                || !d.notYet(Rule.FOLLOW)
+                || d.memory.rewind.isOpen()
+                || SharedHistory.isEvident(d, view)) {
+            return false;
+        }
+        boolean promoted = RewindRules.canAnswer(view, Upstreams.authority(d, view, leader));
+        if (promoted) {
+            RewindState.suspect(d);
+        }
+        return !promoted;
+    }
+
+    private Decision awaitComparison() {
+        // Commits may wait for this standby, but each comparison is a login.
+        Duration again =
+                d.notYet(Rule.COMPARE_WITH_LEADER)
+                                && !d.hasLasted(d.memory.waits.waiting(), SETTLING)
+                        ? VERY_SOON
+                        : SOON;
+        return d.first(
+                () -> LeaderProbe.decide(d, view),
+                () ->
+                        d.holdFor(
+                                LeaderProbe.limit(d, again),
+                                Rule.DIVERGENCE_UNKNOWN,
+                                "timelines must be compared before streaming starts"));
+    }
+
+    private @Nullable Decision resumeReplay(LocalPostgres.Standby standby) {
         if (standby.replayPaused()
                 && standby.server().version() >= 140_000
                 && d.permits(Rule.RESUME_REPLAY)
                 && d.notYet(Rule.RESUME_REPLAY)) {
             return d.operate(Rule.RESUME_REPLAY, new PostgresOrder.ResumeReplay());
         }
-        return new MissingWalRules(d, view, leader).decide();
+        return null;
     }
 
     /// Schedules a timeline comparison if the leader is on a newer timeline or another branch, or
     /// streaming does not start.
     private void suspectNewTimeline(LocalPostgres.Standby standby) {
-        if ((standby.isStreaming() && !Timelines.conflictsWithLeader(d.seen))
+        if ((standby.isStreaming()
+                        && !d.seen.recoveryConflict()
+                        && !Timelines.conflictsWithLeader(d.seen))
                 || d.memory.rewind.isOpen()) {
             return;
         }
@@ -128,21 +174,11 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         }
     }
 
-    /// Whether a required comparison is still pending. With equal timeline numbers, PostgreSQL
-    /// would stream WAL from another branch into the local data. Members of a standby cluster are
-    /// exempt, because they are compared with the source cluster, which may never respond.
-    public static boolean isUncompared(DecisionContext d, Upstream wanted) {
-        return wanted instanceof Upstream.Member
-                && !d.standbyCluster()
-                && d.memory.rewind instanceof RewindState.Check
-                && d.outcome(Rule.FOLLOW) == null;
-    }
-
     public static @Nullable Decision repoint(DecisionContext d, Upstream wanted) {
         String name = Upstreams.name(wanted);
         Outcome tried = d.outcome(Rule.FOLLOW);
         if (tried == null) {
-            if (!(d.memory.rewind instanceof RewindState.Needed)) {
+            if (!d.memory.rewind.isOpen()) {
                 RewindState.suspect(d);
             }
             return d.operate(Rule.FOLLOW, new PostgresOrder.Follow(wanted, false), name);
@@ -179,6 +215,10 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
 
     private Decision rest() {
         Duration next = LeaderProbe.limit(d, nextCycleDelay(isSettled()));
+        String divergence = d.memory.rewind.divergence();
+        if (divergence != null && !d.standbyCluster()) {
+            return d.holdFor(next, Rule.DIVERGED_FOR_GOOD, divergence);
+        }
         return d.holdFor(
                 next, d.standbyCluster() ? Rule.FOLLOWS_STANDBY_LEADER : Rule.FOLLOWS, leader);
     }

@@ -10,6 +10,7 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.agent.AgentState;
 import io.tamada.ha.policy.election.LeaderProbe;
+import io.tamada.ha.policy.election.Obstacles;
 import io.tamada.ha.policy.standby.Upstreams;
 import java.time.Duration;
 import java.util.Set;
@@ -73,7 +74,7 @@ public final class AbsentStandbys {
 
     private static boolean mayLead(ClusterView view, MemberName name) {
         MemberStatus member = view.member(name);
-        return member == null || !member.tags().noFailover();
+        return member == null || Obstacles.mayLead(member);
     }
 
     /// Returns the members that are about to stream from this one, and could then be synchronous.
@@ -134,13 +135,19 @@ public final class AbsentStandbys {
                 || d.memory.election.wonRequest() != null;
     }
 
-    private static boolean couldAcknowledge(
+    /// Whether the member's tags and site let the leader make it a synchronous standby.
+    public static boolean mayBeSynchronous(
             DecisionContext d, ClusterView view, MemberStatus member) {
         MemberName relay = Upstreams.preferred(view, member.name(), member.tags());
         return !member.tags().noSync()
                 && !member.tags().noStream()
-                && (relay == null || relay.equals(d.me()) || view.member(relay) == null)
-                && SiteOrder.of(d).allows(member.site())
+                && (relay == null || view.leader().isHeldBy(relay) || view.member(relay) == null)
+                && SiteOrder.of(d).allows(member.site());
+    }
+
+    private static boolean couldAcknowledge(
+            DecisionContext d, ClusterView view, MemberStatus member) {
+        return mayBeSynchronous(d, view, member)
                 && !member.lacksWal()
                 && member.alarms().stream().noneMatch(alarm -> alarm.is(AlarmCode.DATA_DIVERGED))
                 && !d.seen.data().lineage().excludes(member.lineage(), member.position());

@@ -1,6 +1,7 @@
 package io.tamada.ha.policy.sync;
 
 import io.tamada.ha.model.CrossSiteMode;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.sync.SyncCandidates.Row;
 import java.util.Comparator;
@@ -15,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 record SiteOrder(CrossSiteMode mode, @Nullable String own) {
 
     static SiteOrder of(DecisionContext d) {
+        MemberStatus leader = d.seen.viewOrEmpty().leaderMember();
+        String site = d.seen.lease() != null || leader == null ? d.seen.site() : leader.site();
         return new SiteOrder(
-                d.seen.site() == null ? CrossSiteMode.ANY : d.seen.settings().crossSite(),
-                d.seen.site());
+                site == null ? CrossSiteMode.ANY : d.seen.settings().crossSite(), site);
     }
 
     /// Whether a standby in this site is in the group that the mode asks for.

@@ -46,9 +46,7 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
     /// that may not be promoted.
     List<Row> ordered(List<Row> rows) {
         boolean holdDown =
-                rows.stream()
-                        .anyMatch(
-                                row -> standing(row) == Standing.SOUND && !row.tags().noFailover());
+                rows.stream().anyMatch(row -> standing(row) == Standing.SOUND && row.mayLead());
         return rows.stream()
                 .sorted(
                         Comparator.comparing((Row row) -> standing(row) == Standing.STALLED)

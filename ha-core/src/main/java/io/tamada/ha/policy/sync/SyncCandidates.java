@@ -1,5 +1,6 @@
 package io.tamada.ha.policy.sync;
 
+import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
@@ -10,6 +11,8 @@ import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.agent.AgentState;
+import io.tamada.ha.policy.election.Obstacles;
+import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.standby.Upstreams;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,7 +35,13 @@ import org.jspecify.annotations.Nullable;
 /// @param memory the confirmations to remember
 public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMemory memory) {
 
-    record Row(MemberName name, Tags tags, @Nullable String site, String syncState, Lsn position) {
+    record Row(
+            MemberName name,
+            Tags tags,
+            boolean mayLead,
+            @Nullable String site,
+            String syncState,
+            Lsn position) {
 
         boolean isSynchronous() {
             return syncState.equals("sync") || syncState.equals("quorum");
@@ -60,7 +69,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         for (Row row : rows) {
             if (active.size() < wanted
                     || (quorum
-                            && !row.tags().noFailover()
+                            && row.mayLead()
                             && sites.prefers(row.site())
                             && stalls.standing(row) == Stalls.Standing.SOUND)) {
                 active.add(row.name());
@@ -98,10 +107,16 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
             if (m != null && sender.isStreaming()) {
                 streaming.add(m.name());
                 Lsn position = position(sender, p.synchronousCommit());
-                if (position != null && m.isRunning() && !m.tags().noSync()) {
+                if (position != null && m.isRunning() && !m.tags().noSync() && !hasDiverged(p, m)) {
                     rows.put(
                             m.name(),
-                            new Row(m.name(), m.tags(), m.site(), sender.syncState(), position));
+                            new Row(
+                                    m.name(),
+                                    m.tags(),
+                                    Obstacles.mayLead(m),
+                                    m.site(),
+                                    sender.syncState(),
+                                    position));
                 }
             }
         }
@@ -110,6 +125,15 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         // A member that is configured to stream from one of these will leave this primary.
         rows.values().removeIf(row -> !Collections.disjoint(streaming, sources(view, row)));
         return sorted(rows);
+    }
+
+    /// Patroni and earlier releases let such a standby connect, and its sender is `streaming` for a
+    /// moment each time.
+    private static boolean hasDiverged(LocalPostgres.Primary p, MemberStatus member) {
+        Lsn end = member.replayed() != null ? member.replayed() : member.position();
+        return end != null
+                && !Eligibility.receivesWal(member)
+                && Eligibility.hasDiverged(p.history(), Timelines.number(member.timeline()), end);
     }
 
     /// Returns the synchronous standbys that acknowledge commits, although no member key reports
@@ -132,6 +156,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
                                         new Row(
                                                 name,
                                                 Tags.NONE,
+                                                true,
                                                 null,
                                                 s.syncState(),
                                                 Objects.requireNonNullElse(
@@ -154,8 +179,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         };
     }
 
-    /// Current synchronous standbys come first unless others have a higher priority. `nofailover`
-    /// members come last.
+    /// Current synchronous standbys come first unless others have a higher priority. Members that
+    /// cannot be promoted come last.
     private static List<Row> sorted(Map<MemberName, Row> rows) {
         Comparator<Row> best =
                 Comparator.comparingInt((Row row) -> row.tags().syncPriority())
@@ -164,9 +189,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
                         .reversed()
                         .thenComparing(Row::name);
         return rows.values().stream()
-                .sorted(
-                        Comparator.comparing((Row row) -> row.tags().noFailover())
-                                .thenComparing(best))
+                .sorted(Comparator.comparing((Row row) -> !row.mayLead()).thenComparing(best))
                 .toList();
     }
 

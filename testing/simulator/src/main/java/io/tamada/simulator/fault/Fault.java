@@ -156,4 +156,7 @@ public sealed interface Fault {
 
     /// A standby stays connected, but writes no WAL.
     record StallWal(String machine) implements Fault {}
+
+    /// A long query holds up the replay of a standby, which still receives and confirms WAL.
+    record RunReport(String machine) implements Fault {}
 }

@@ -138,6 +138,7 @@ public final class FaultInjector {
                     supervisor.start(world.addCopy(name + COPY, machine(name)));
             case Fault.StopStreaming(String name) -> machine(name).postgres().refuseStream(true);
             case Fault.StallWal(String name) -> machine(name).postgres().stallWal(true);
+            case Fault.RunReport(String name) -> machine(name).postgres().runReport(true);
             case Fault.OverrideSyncNames(String name) ->
                     machine(name).postgres().overrideSyncNames("");
             case Fault.LateAnswers(String name, var by) ->
@@ -243,6 +244,7 @@ public final class FaultInjector {
             case Fault.DuplicateMember(String name) -> machine(name + COPY).takeOutOfService();
             case Fault.StopStreaming(String name) -> machine(name).postgres().refuseStream(false);
             case Fault.StallWal(String name) -> machine(name).postgres().stallWal(false);
+            case Fault.RunReport(String name) -> machine(name).postgres().runReport(false);
             case Fault.LateAnswers(String name, _) -> network.delay(Network.STORE, name, 0);
             case Fault.SlowNetwork(String address, _) -> network.slow(address, 0);
             case Fault.LossyNetwork _ -> network.disturb(0, 0);
@@ -334,6 +336,7 @@ public final class FaultInjector {
             m.postgres().hang(false);
             m.postgres().refuseStream(false);
             m.postgres().stallWal(false);
+            m.postgres().runReport(false);
             for (Obstruction obstruction : Obstruction.values()) {
                 m.postgres().obstruct(obstruction, false);
             }

@@ -70,6 +70,13 @@ public final class FaultPlan {
             }
             entries.addAll(new FaultPlan(machines, scope, own).obstructions(seconds));
         }
+        if (own.nextInt(3) == 0) {
+            entries.add(
+                    new Entry(
+                            0,
+                            seconds * SECOND,
+                            new Fault.RunReport(machines.get(own.nextInt(machines.size())))));
+        }
         entries.sort(Comparator.comparingLong(Entry::atNanos));
         return entries;
     }

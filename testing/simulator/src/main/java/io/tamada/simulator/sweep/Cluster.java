@@ -33,7 +33,8 @@ record Cluster(Layout layout, Mode mode, int delayMillis) {
         Map<String, Tags> tags = new TreeMap<>();
         layout.hosts().forEach(host -> tags.put(host, new Tags(layout.tagsOf(host))));
         int ttl = (int) ClusterSettings.of(config).timings().ttl().toSeconds();
-        return new ClusterSetup(layout.hosts(), config, tags, ttl, true, true, true, false);
+        return new ClusterSetup(
+                layout.hosts(), config, tags, ttl, true, true, layout != Layout.NO_REWIND, false);
     }
 
     int nodeCount() {

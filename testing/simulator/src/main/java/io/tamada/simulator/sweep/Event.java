@@ -22,7 +22,9 @@ enum Event {
     MODE_CHANGES,
     NODE_COUNT_CHANGES,
     STANDBY_STALLS,
-    CLONE;
+    CLONE,
+    /// The host loses power with WAL that it has not sent, and returns after the failover.
+    PRIMARY_REBOOTS;
 
     static final Duration ELECTION = Duration.ofMillis(1500);
 
@@ -30,6 +32,8 @@ enum Event {
     private static final Duration AGENT_START = Duration.ofSeconds(3);
 
     private static final Duration STALL = Duration.ofSeconds(6);
+    private static final Duration BOOT = Duration.ofSeconds(5);
+    private static final long UNSENT_BYTES = 500_000;
 
     /// A bulk load writes WAL at twice the speed of the links, in steps of this length.
     private static final Duration LOAD_STEP = Duration.ofMillis(400);
@@ -78,6 +82,10 @@ enum Event {
                     stage.configure("synchronous_node_count", stage.cluster().nodeCount() + 1);
             case STANDBY_STALLS -> stage.disturb(standby, new Fault.StallWal(standby), STALL);
             case CLONE -> stage.stop(standby, new Fault.Reinitialize(standby), Duration.ZERO);
+            case PRIMARY_REBOOTS -> {
+                stage.host(primary).postgres().writeUncommitted(UNSENT_BYTES);
+                yield stage.disturb(primary, new Fault.PowerOff(primary), stage.ttl().plus(BOOT));
+            }
         };
     }
 

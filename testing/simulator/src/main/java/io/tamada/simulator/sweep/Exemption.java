@@ -18,8 +18,8 @@ enum Exemption {
     /// every other standby had just failed.
     NO_SOUND_STANDBY,
 
-    /// Strict mode blocks commits, because one member is left, or the loss has interrupted the
-    /// `pg_rewind` of the other.
+    /// Strict mode blocks commits, because one member is left, or the other has diverged and cannot
+    /// be rewound: `pg_rewind` is off, or the loss has interrupted it.
     STRICT_WITHOUT_STANDBY,
 
     /// Commits do not wait, and every candidate has diverged or exceeds the lag limit.
@@ -68,12 +68,31 @@ enum Exemption {
     /// Returns the exemption for a primary that runs but acknowledges nothing; null for none.
     static @Nullable Exemption whileBlocked(Stage stage) {
         List<Machine> survivors =
-                stage.witness().survivors().stream().filter(m -> !isHalfRewound(m)).toList();
+                stage.witness().survivors().stream()
+                        .filter(m -> !isHalfRewound(m) && !staysDiverged(stage, m))
+                        .toList();
         return stage.cluster().mode().isStrict()
                         && survivors.size() == 1
                         && survivors.getFirst().postgres().isWritable()
                 ? STRICT_WITHOUT_STANDBY
                 : null;
+    }
+
+    private static boolean staysDiverged(Stage stage, Machine host) {
+        DataDirectory data = host.postgres().disk();
+        List<Machine> primaries =
+                stage.witness().survivors().stream()
+                        .filter(m -> m.postgres().isWritable())
+                        .toList();
+        return !stage.cluster().setup().useRewind()
+                && data != null
+                && usable(primaries)
+                        .anyMatch(primary ->
+                                !primary.branch()
+                                        .contains(
+                                                primary.position(),
+                                                data.branch(),
+                                                data.position()));
     }
 
     private static boolean isHalfRewound(Machine host) {

@@ -30,6 +30,10 @@ enum Layout {
     /// The three-member sample with `synchronous_commit = local`.
     LOCAL_COMMITS(3, THREE_MEMBERS.settings),
 
+    /// The three-member sample, with a query on each standby that holds up its replay.
+    REPORTS(3, THREE_MEMBERS.settings),
+    /// The three-member sample with the default of `use_pg_rewind`, which is off.
+    NO_REWIND(3, THREE_MEMBERS.settings),
     /// Five hosts that tolerate the loss of any two.
     ANY_TWO(
             5,
@@ -92,7 +96,8 @@ enum Layout {
         return switch (this) {
             case THREE_MEMBERS, TWO_MEMBERS, FIVE_MEMBERS, EXTERNAL_DCS, KUBERNETES ->
                     List.of(Mode.values());
-            case NOFAILOVER, LOCAL_COMMITS -> List.of(Mode.PRIORITY, Mode.QUORUM_STRICT);
+            case NOFAILOVER, LOCAL_COMMITS, REPORTS, NO_REWIND ->
+                    List.of(Mode.PRIORITY, Mode.QUORUM_STRICT);
             case ANY_TWO, VOTER_AND_OBSERVERS -> List.of(Mode.QUORUM, Mode.QUORUM_STRICT);
         };
     }

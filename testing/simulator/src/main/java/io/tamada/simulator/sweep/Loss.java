@@ -24,6 +24,8 @@ enum Loss {
                 stage.host(host).takeOutOfService();
             }
         }
+        // A fault begins with the next step of the scheduler.
+        stage.pass(Duration.ZERO);
         if (this == POWER_OF_DCS_LEADER && !stage.world().store().isSilent()) {
             stage.world().store().elect(Event.ELECTION.toNanos());
         }

@@ -30,7 +30,8 @@ final class Stage {
                     80,
                     Duration.ofSeconds(1).toNanos(),
                     Duration.ofMinutes(1).toNanos(),
-                    Duration.ofSeconds(2).toNanos());
+                    Duration.ofSeconds(2).toNanos(),
+                    16 << 20);
 
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(200);
     private static final Duration FORMATION = Duration.ofMinutes(5);
@@ -66,6 +67,9 @@ final class Stage {
         form(agents);
         world.note("sweep", "event", course::name);
         witness.begin();
+        if (course.cluster().layout() == Layout.REPORTS) {
+            world.machines().forEach(host -> host.postgres().runReport(true));
+        }
         if (course.frozen() != null) {
             disturb(course.frozen(), new Fault.FreezeAgent(course.frozen()), Duration.ofHours(1));
         }

@@ -85,6 +85,7 @@ record Step(long position, boolean lasting) {
             state.add(host.agent() != null);
             state.add(server.phase());
             state.add(server.isStreaming());
+            state.add(data != null && data.isHalfResent());
             state.add(server.configuredStandbys());
             state.add(data != null && data.isConsistent() ? data.branch() : "unusable");
             state.add(data == null ? 0 : data.position() >> 20);

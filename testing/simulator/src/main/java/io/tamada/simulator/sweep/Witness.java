@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Knows what clients were told, what is on the disks, and what was done to the hosts. It reads no
 /// key of the DCS and calls no rule of the policy.
@@ -42,6 +43,9 @@ final class Witness extends Watching {
 
     /// The data that a clone has replaced. Its acknowledgements may still be under way.
     private final List<DataDirectory> removed = new ArrayList<>();
+
+    /// The branch of the last server that has begun to accept writes.
+    private @Nullable Branch latest;
 
     private long unsoundNanos;
     private final Set<String> lost = new HashSet<>();
@@ -119,6 +123,7 @@ final class Witness extends Watching {
     @Override
     public void becameWritable(PostgresServer server) {
         DataDirectory data = server.disk();
+        latest = data == null ? null : data.branch();
         if (cluster.protectsCommits() && data != null && !hasAllCommits(data)) {
             judgement.violated(
                     "CommitSurvives",
@@ -180,16 +185,12 @@ final class Witness extends Watching {
                                 .contains(data.position(), commit.getKey(), commit.getValue()));
     }
 
-    /// Whether the data has WAL past the point at which acknowledged commits continue elsewhere.
+    /// Whether the data has WAL that the latest primary lacks. If commits do not wait, no survivor
+    /// can know how many that primary has acknowledged.
     boolean hasDiverged(DataDirectory data) {
-        return commits.entrySet().stream()
-                .anyMatch(commit ->
-                        !data.branch().contains(data.position(), commit.getKey(), commit.getValue())
-                                && !commit.getKey()
-                                        .contains(
-                                                commit.getKey().end(),
-                                                data.branch(),
-                                                data.position()));
+        return latest != null
+                && !latest.contains(latest.end(), data.branch(), data.position())
+                && !data.branch().contains(data.position(), latest, latest.end());
     }
 
     long lastCommitNanos() {

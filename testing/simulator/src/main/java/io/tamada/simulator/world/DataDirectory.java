@@ -18,6 +18,14 @@ public final class DataDirectory {
     ControlData.State state = ControlData.State.SHUT_DOWN;
     long checkpoint;
     int checkpointTimeline;
+
+    /// A standby's minimum recovery point. It may have more WAL than its control file shows.
+    long recoveryPoint;
+
+    /// Whether the first segment of the next timeline has been received only in part. Recovery
+    /// prefers that file to the complete one of the current timeline.
+    boolean halfResent;
+
     ControlData.@Nullable Shutdown shutdown;
     boolean standbySignal;
     boolean backupLabel;
@@ -70,12 +78,18 @@ public final class DataDirectory {
         origin = source.origin;
         position = source.position;
         checkpoint = source.position;
+        recoveryPoint = source.position;
+        halfResent = false;
         checkpointTimeline = source.branch.timeline();
         newestTimeline = Math.max(newestTimeline, source.newestTimeline);
         state = ControlData.State.IN_ARCHIVE_RECOVERY;
         shutdown = null;
         backupLabel = true;
         partial = null;
+    }
+
+    public boolean isHalfResent() {
+        return halfResent;
     }
 
     public boolean isHalfRewound() {
@@ -150,7 +164,7 @@ public final class DataDirectory {
                 state,
                 Lsn.of(checkpoint),
                 Timeline.of(checkpointTimeline),
-                recovering ? Lsn.of(position) : null,
+                recovering ? Lsn.of(recoveryPoint) : null,
                 recovering ? Timeline.of(branch.timeline()) : null,
                 true,
                 shutdown);

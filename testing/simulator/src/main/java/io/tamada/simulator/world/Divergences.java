@@ -5,6 +5,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.port.Divergence;
 import io.tamada.pg.rewind.WalComparison;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Compares two data directories as PostgreSQL and its tools do: only by timeline numbers and
@@ -13,8 +14,10 @@ final class Divergences {
 
     private Divergences() {}
 
-    /// Why the standby cannot stream from the source; null if it can.
-    static @Nullable String refusal(DataDirectory standby, DataDirectory source) {
+    /// Why the source does not begin a stream; null if it does. A standby asks for the start of its
+    /// segment, so the source does not notice that it is ahead within that segment.
+    static @Nullable String refusal(
+            DataDirectory standby, DataDirectory source, Streaming streaming) {
         int mine = standby.branch.timeline();
         int theirs = source.branch.timeline();
         if (theirs < mine) {
@@ -27,7 +30,7 @@ final class Divergences {
         if (standby.lacksLogOf(source)) {
             return "the WAL from " + standby.position + " has been removed from the source";
         }
-        if (standby.position > end) {
+        if (standby.position > end && streaming.segmentStart(standby.position) >= end) {
             return theirs == mine
                     ? "its WAL ends before " + standby.position
                     : "it forked from timeline "
@@ -41,7 +44,7 @@ final class Divergences {
     }
 
     /// Where a timeline ends in a server's history; null if the history does not contain it.
-    private static @Nullable Long endOf(int timeline, DataDirectory of) {
+    static @Nullable Long endOf(int timeline, DataDirectory of) {
         List<Branch> lineage = of.branch.lineage();
         long end = of.position;
         for (Branch b : lineage) {
@@ -53,13 +56,25 @@ final class Divergences {
         return null;
     }
 
+    /// Whether the two have the same WAL, as far as both have the standby's timeline.
+    static boolean agree(DataDirectory standby, DataDirectory source) {
+        long shared =
+                Math.min(
+                        standby.position,
+                        Objects.requireNonNull(endOf(standby.branch.timeline(), source)));
+        return source.contains(standby.branch, shared)
+                || standby.contains(source.branch, source.position);
+    }
+
     /// Gives the production verdict what the agent would read from both servers.
-    static Divergence compare(DataDirectory local, boolean running, DataDirectory source) {
+    ///
+    /// @param replayed the replay position; null if the local server does not run as a standby
+    static Divergence compare(DataDirectory local, @Nullable Lsn replayed, DataDirectory source) {
         WalComparison.Local end =
-                running
+                replayed != null
                         ? new WalComparison.Local(
                                 Timeline.of(local.branch.timeline()),
-                                Lsn.of(local.position),
+                                replayed,
                                 true,
                                 local.systemId.value())
                         : WalComparison.Local.of(local.control());
@@ -78,7 +93,11 @@ final class Divergences {
         WalComparison.Start start = comparison.startToCompare();
         return comparison.verdict(
                 start != null && start.to().isAfter(start.from()) && anotherBranch(local, source),
-                comparison.needsEndOfWal() ? Lsn.of(local.position) : null);
+                comparison.needsEndOfWal() ? Lsn.of(local.position) : null,
+                comparison.forks().stream()
+                        .anyMatch(fork ->
+                                fork.parent().value() == local.branch.timeline()
+                                        && local.position > fork.at().value()));
     }
 
     /// Whether each wrote its own timeline with this number, so that the first WAL records differ.

@@ -16,6 +16,7 @@ public final class LeaseGuard implements Watchdog {
     private final Machine machine;
     private boolean wanted;
     private boolean armed;
+    private boolean healthy = true;
     private boolean edgeIsKnown;
     private long strikeAtLocal;
     private @Nullable Timer timer;
@@ -30,6 +31,11 @@ public final class LeaseGuard implements Watchdog {
         wanted = false;
         edgeIsKnown = false;
         return this;
+    }
+
+    /// Makes the watchdog a required one that is missing, so that the member cannot be promoted.
+    public void lose() {
+        healthy = false;
     }
 
     @Override
@@ -101,7 +107,7 @@ public final class LeaseGuard implements Watchdog {
 
     @Override
     public boolean isHealthy() {
-        return true;
+        return healthy;
     }
 
     @Override

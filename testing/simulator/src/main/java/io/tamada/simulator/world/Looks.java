@@ -72,11 +72,11 @@ final class Looks {
         Replication source = server.source();
         boolean streams = source != null && source.isOpenAtStandby();
         Lsn position = Lsn.of(data.position);
-        boolean replays = server.isReplayingOwn();
+        boolean replays = server.replay().isAtOwnWal();
         return new LocalPostgres.Standby(
                 facts(server),
                 replays ? Lsn.ZERO : position,
-                replays ? Lsn.of(data.checkpoint) : position,
+                Lsn.of(server.replay().position()),
                 null,
                 false,
                 streams ? "streaming" : null,

@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
@@ -12,6 +13,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
@@ -41,6 +43,7 @@ public final class PostgresPort implements PostgresControl {
     private @Nullable Long drySince;
     private @Nullable Cause cause;
     private long causeSince;
+    private boolean completesSegments = true;
 
     public PostgresPort(World world, Machine machine) {
         this.world = world;
@@ -51,6 +54,16 @@ public final class PostgresPort implements PostgresControl {
 
     private void takeTime(long low, long high) throws InterruptedException {
         Reply.pause(world.scheduler(), low + world.scheduler().random().nextLong(high - low));
+    }
+
+    /// Does what the agent does before recovery reads the last WAL again.
+    void completeResentSegment() {
+        server.data().halfResent &= !completesSegments;
+    }
+
+    /// Leaves that step out, for a mutant.
+    public void leaveResentSegments() {
+        completesSegments = false;
     }
 
     void stopIsAsked(boolean asked) {
@@ -241,9 +254,9 @@ public final class PostgresPort implements PostgresControl {
             case PostgresOrder.SetSynchronousStandbys(String value) ->
                     server.setSynchronousStandbys(value);
             case PostgresOrder.StartCheckpoint() -> server.startCheckpoint();
+            case PostgresOrder.ResumeReplay() -> server.endConflict();
             case PostgresOrder.SyncSlots(SlotPlan plan) -> Slots.sync(data, plan);
             case PostgresOrder.Configure _,
-                    PostgresOrder.ResumeReplay _,
                     PostgresOrder.ProveSlots _,
                     PostgresOrder.AssumeRole _ -> {
                 // No effect in the simulation.
@@ -281,7 +294,10 @@ public final class PostgresPort implements PostgresControl {
         if (other.phase() != Phase.PRIMARY) {
             return new Divergence.Undecided("the source is not a primary");
         }
-        return Divergences.compare(data, server.phase() == Phase.STANDBY, other.data());
+        return Divergences.compare(
+                data,
+                server.phase() == Phase.STANDBY ? Lsn.of(server.replay().position()) : null,
+                other.data());
     }
 
     @Override
@@ -322,6 +338,13 @@ public final class PostgresPort implements PostgresControl {
 
     @Override
     public void close() {}
+
+    @Override
+    public PostgresFacts facts() {
+        return PostgresFacts.builder(this)
+                .recoveryConflict(server.phase() == Phase.STANDBY && server.replay().hasConflict())
+                .build();
+    }
 
     @Override
     public boolean commitsWait() {

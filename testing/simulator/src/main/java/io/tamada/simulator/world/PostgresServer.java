@@ -2,6 +2,7 @@ package io.tamada.simulator.world;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.model.Upstream;
 import io.tamada.simulator.baton.Reply;
 import java.time.Instant;
@@ -63,11 +64,15 @@ public final class PostgresServer {
     private final List<Runnable> listeners = new ArrayList<>();
     private Reply<Boolean> change;
     private long slowNanos;
-    private long replayedByNanos;
+    private final Replay replay;
+
+    /// The highest position that standbys have confirmed in this run. No commit up to it waits.
+    private long releasedUpTo;
 
     PostgresServer(World world, Machine machine) {
         this.world = world;
         this.machine = machine;
+        this.replay = new Replay(world, this);
         this.change = new Reply<>(world.scheduler());
     }
 
@@ -145,10 +150,8 @@ public final class PostgresServer {
         return checkpointed;
     }
 
-    /// Whether the standby accepts connections but is still replaying the WAL that it had at
-    /// startup. It requests more WAL only afterwards, so a streaming standby has finished.
-    boolean isReplayingOwn() {
-        return phase == Phase.STANDBY && world.scheduler().nowNanos() < replayedByNanos;
+    Replay replay() {
+        return replay;
     }
 
     Instant startedAt() {
@@ -319,6 +322,10 @@ public final class PostgresServer {
         hung = false;
         startedAt = machine.clock().wall();
         boolean crashed = d.state == ControlData.State.IN_PRODUCTION;
+        if (d.state.wasPrimary()) {
+            d.recoveryPoint = d.position;
+        }
+        releasedUpTo = 0;
         d.standbySignal = asStandby;
         primaryBefore = !asStandby;
         d.shutdown = null;
@@ -331,15 +338,16 @@ public final class PostgresServer {
         later(
                 duration,
                 () -> {
+                    if (d.halfResent) {
+                        panic();
+                        return;
+                    }
                     d.backupLabel = false;
                     if (asStandby) {
                         enter(Phase.STANDBY);
-                        // Derived from the position, so that the random stream is unaffected.
-                        replayedByNanos =
-                                world.scheduler().nowNanos()
-                                        + d.position % 20 * world.streaming().replayNanos() / 20;
+
                         checkpointed = true;
-                        connectSoon(10 * MILLIS + world.network().loginNanos());
+                        connectSoon(replay.begin() + 10 * MILLIS + world.network().loginNanos());
                     } else {
                         d.state = ControlData.State.IN_PRODUCTION;
                         d.beginWriting();
@@ -349,6 +357,11 @@ public final class PostgresServer {
                     }
                     tellAgent();
                 });
+    }
+
+    private void panic() {
+        world.note(machine, "postgres", () -> "PANIC: could not read its last WAL");
+        exit();
     }
 
     private void becomePrimary() {
@@ -361,17 +374,33 @@ public final class PostgresServer {
     // --- standby
 
     void followFrom(Upstream upstream) {
-        DataDirectory d = data();
-        boolean same = d.upstream.equals(upstream);
-        d.upstream = upstream;
-        if (!same) {
-            Replication old = source;
-            if (old != null) {
-                old.closeAtStandby();
-            }
+        data().upstream = upstream;
+        Replication old = source;
+        if (old != null && !old.upstream.equals(upstream) && replay.hasCaughtUp()) {
+            old.closeAtStandby();
         }
         if (phase == Phase.STANDBY) {
             connectSoon(MILLIS + world.network().loginNanos());
+        }
+    }
+
+    /// Starts or ends a query on a standby that conflicts with all further WAL. Recovery waits for
+    /// it, as with `max_standby_streaming_delay = -1`.
+    public void runReport(boolean on) {
+        if (!on) {
+            endConflict();
+            replay.endQuery();
+        } else if (phase == Phase.STANDBY) {
+            replay.beginQuery();
+        }
+    }
+
+    /// Ends the query for which recovery waits, if there is one.
+    void endConflict() {
+        if ((phase == Phase.STANDBY || phase == Phase.PROMOTING) && replay.hasConflict()) {
+            world.note(machine, "postgres", () -> "the conflicting query ends");
+            replay.endQuery();
+            followFrom(data().upstream);
         }
     }
 
@@ -411,7 +440,9 @@ public final class PostgresServer {
 
     private void connect() {
         PostgresServer from =
-                source != null || streamRefused ? null : world.server(data().upstream);
+                source != null || streamRefused || !replay.hasCaughtUp()
+                        ? null
+                        : world.server(data().upstream);
         if (from == null
                 || from == this
                 || !world.network().connects(machine.name(), from.machine.name())) {
@@ -427,7 +458,10 @@ public final class PostgresServer {
         if (!serves || !from.data().systemId.equals(data().systemId)) {
             return;
         }
-        String refusal = Divergences.refusal(data(), from.data());
+        String refusal =
+                lacksSlotOn(from)
+                        ? "its replication slot does not exist"
+                        : Divergences.refusal(data(), from.data(), world.streaming());
         data().newestTimeline = Math.max(data().newestTimeline, from.data().branch.timeline());
         if (refusal != null) {
             world.note(
@@ -436,13 +470,13 @@ public final class PostgresServer {
                     () -> "cannot stream from " + other.name() + ": " + refusal);
             return;
         }
-        if (!from.data().branch.contains(from.data().position, data().branch, data().position)) {
+        if (!Divergences.agree(data(), from.data())) {
             machine.oracle().corrupted(this, from);
             return;
         }
         Replication r = new Replication(world, from, this);
         source = r;
-        replayedByNanos = 0;
+
         from.followers.removeIf(old -> old.standby == this);
         from.followers.add(r);
         world.note(
@@ -452,18 +486,27 @@ public final class PostgresServer {
         r.pump();
     }
 
-    boolean receive(Replication from, Branch branch, long position) {
-        if (phase != Phase.STANDBY || source != from || hung || walStalled) {
-            return false;
-        }
+    private boolean lacksSlotOn(PostgresServer from) {
+        return data().upstream instanceof Upstream.Member
+                && !from.data().slots.containsKey(SlotNames.of(machine.member()));
+    }
+
+    boolean writesWalFrom(Replication from) {
+        return phase == Phase.STANDBY && source == from && !hung && !walStalled;
+    }
+
+    void receive(Branch branch, long position) {
         DataDirectory d = data();
+        if (branch.timeline() != d.branch.timeline()) {
+            d.halfResent = false;
+            replay.enteredTimeline(position);
+        }
         d.branch = branch;
         d.position = position;
         d.newestTimeline = Math.max(d.newestTimeline, branch.timeline());
         for (int i = 0; i < followers.size(); i++) {
             followers.get(i).pump();
         }
-        return true;
     }
 
     void lostSource(Replication r) {
@@ -522,13 +565,14 @@ public final class PostgresServer {
     }
 
     private void release() {
-        if (phase != Phase.PRIMARY || pending.isEmpty() || !machine.isRunning() || hung) {
+        if (phase != Phase.PRIMARY || !machine.isRunning() || hung) {
             return;
         }
-        long upTo =
-                syncNames.isNobody() || world.hasLocalCommits()
-                        ? Long.MAX_VALUE
-                        : syncNames.confirmed(streaming());
+        boolean waits = !syncNames.isNobody() && !world.hasLocalCommits();
+        if (waits) {
+            releasedUpTo = Math.max(releasedUpTo, syncNames.confirmed(streaming()));
+        }
+        long upTo = waits ? releasedUpTo : Long.MAX_VALUE;
         while (!pending.isEmpty() && pending.peek().position() <= upTo) {
             PendingCommit commit = pending.remove();
             machine.oracle().acknowledged(this, commit.branch(), commit.position());
@@ -576,6 +620,7 @@ public final class PostgresServer {
     public void promoteByHand() {
         if (phase == Phase.STANDBY && machine.isRunning()) {
             promotedByHand = true;
+            endConflict();
             promote();
         }
     }
@@ -596,24 +641,31 @@ public final class PostgresServer {
         }
         source = null;
         enter(Phase.PROMOTING);
-        later(
-                slowed(50 * MILLIS, 800 * MILLIS),
-                Obstruction.PROMOTION_HANGS,
-                () -> {
-                    DataDirectory d = data();
-                    machine.oracle().promoting(this, d.branch, d.position);
-                    d.beginTimeline(
-                            ChronoUnit.MICROS.between(Instant.EPOCH, machine.clock().wall()));
-                    d.append(CHECKPOINT_BYTES);
-                    d.state = ControlData.State.IN_PRODUCTION;
-                    d.standbySignal = false;
-                    d.upstream = Upstream.none();
-                    checkpointed = false;
-                    becomePrimary();
-                    later(slowed(20 * SECONDS, 60 * SECONDS), this::checkpointDone);
-                    followers.forEach(Replication::pump);
-                    tellAgent();
-                });
+        later(slowed(50 * MILLIS, 800 * MILLIS), Obstruction.PROMOTION_HANGS, this::endRecovery);
+    }
+
+    /// A promotion replays all WAL, and then reads the last record again.
+    private void endRecovery() {
+        DataDirectory d = data();
+        if (!replay.hasCaughtUp()) {
+            later(100 * MILLIS, this::endRecovery);
+            return;
+        }
+        if (d.halfResent) {
+            panic();
+            return;
+        }
+        machine.oracle().promoting(this, d.branch, d.position);
+        d.beginTimeline(ChronoUnit.MICROS.between(Instant.EPOCH, machine.clock().wall()));
+        d.append(CHECKPOINT_BYTES);
+        d.state = ControlData.State.IN_PRODUCTION;
+        d.standbySignal = false;
+        d.upstream = Upstream.none();
+        checkpointed = false;
+        becomePrimary();
+        later(slowed(20 * SECONDS, 60 * SECONDS), this::checkpointDone);
+        followers.forEach(Replication::pump);
+        tellAgent();
     }
 
     // --- stop
@@ -664,6 +716,7 @@ public final class PostgresServer {
                         d.append(CHECKPOINT_BYTES);
                         d.state = ControlData.State.SHUT_DOWN;
                     } else {
+                        d.recoveryPoint = replay.position();
                         d.state = ControlData.State.SHUT_DOWN_IN_RECOVERY;
                     }
                     tellAgent();

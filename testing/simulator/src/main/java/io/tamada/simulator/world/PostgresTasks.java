@@ -21,6 +21,9 @@ final class PostgresTasks {
     private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
     private static final String NO_ANSWER = "the source is unreachable";
 
+    /// Late in a segment of 16 MB, so that sending it again takes time.
+    private static final long FIRST_POSITION = 0x1D00000;
+
     private final World world;
     private final Machine machine;
     private final PostgresServer server;
@@ -125,7 +128,7 @@ final class PostgresTasks {
             return new TaskResult.Failed("initdb failed", true);
         }
         long id = 7_000_000_000_000L + world.scheduler().random().nextLong(1_000_000_000L);
-        server.install(new DataDirectory(new SystemId(Long.toString(id)), 0x1000000));
+        server.install(new DataDirectory(new SystemId(Long.toString(id)), FIRST_POSITION));
         server.data().partial = DataDirectory.Partial.BOOTSTRAP;
         return start(false, Duration.ofMinutes(1));
     }
@@ -140,6 +143,7 @@ final class PostgresTasks {
                 return new TaskResult.Failed(
                         "the data is a backup that must be recovered as a standby", false);
             }
+            port.completeResentSegment();
             server.start(standby);
         }
         awaitServer(() -> server.phase() != Phase.STARTING, limit(timeout));
@@ -215,6 +219,10 @@ final class PostgresTasks {
         DataDirectory data = server.data();
         promote.skipped()
                 .forEach(t -> data.newestTimeline = Math.max(data.newestTimeline, t.value()));
+        port.completeResentSegment();
+        if (server.replay().hasConflict()) {
+            machine.in(2 * SECONDS, server::endConflict);
+        }
         server.promote();
         try {
             // The timeout applies only while the promotion makes no progress.
@@ -290,6 +298,11 @@ final class PostgresTasks {
         }
         if (from.data().checkpointTimeline == data.branch.timeline()) {
             // pg_rewind finds the same timeline in both control files and does nothing.
+            return TaskResult.success();
+        }
+        if (data.state == ControlData.State.SHUT_DOWN_IN_RECOVERY
+                && from.data().contains(data.branch, data.recoveryPoint)) {
+            // pg_rewind takes the minimum recovery point for the end of the WAL.
             return TaskResult.success();
         }
         // pg_rewind reads the WAL before it changes any file.

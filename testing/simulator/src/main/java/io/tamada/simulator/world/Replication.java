@@ -1,5 +1,6 @@
 package io.tamada.simulator.world;
 
+import io.tamada.ha.model.Upstream;
 import org.jspecify.annotations.Nullable;
 
 /// A streaming replication connection. Each end has its own state, since one may notice a
@@ -11,6 +12,13 @@ final class Replication {
     private final World world;
     final PostgresServer source;
     final PostgresServer standby;
+
+    /// The standby's `primary_conninfo` when it connected.
+    final Upstream upstream;
+
+    /// The timeline that is being sent, from the start of a segment; 0 before the first message.
+    private int timeline;
+
     private boolean sourceOpen = true;
     private boolean standbyOpen = true;
     private boolean streaming;
@@ -22,6 +30,7 @@ final class Replication {
         this.world = world;
         this.source = source;
         this.standby = standby;
+        this.upstream = standby.data().upstream;
         this.confirmed = standby.data().position;
     }
 
@@ -51,47 +60,97 @@ final class Replication {
         return world.network().connects(source.machine().name(), standby.machine().name());
     }
 
-    /// Sends the WAL that the standby lacks, one message at a time.
+    /// Sends the WAL that the standby lacks, one message at a time and one timeline after another.
     void pump() {
-        if (inFlight || !sourceOpen || !source.machine().isRunning()) {
-            return;
-        }
-        Branch branch = source.data().branch;
-        long position = source.data().position;
         DataDirectory there = standby.disk();
-        if (there == null || !standbyOpen) {
+        if (inFlight
+                || !sourceOpen
+                || !source.machine().isRunning()
+                || there == null
+                || !standbyOpen) {
             return;
         }
-        if (there.contains(branch, position)) {
+        DataDirectory here = source.data();
+        int theirs = there.branch.timeline();
+        Long end = Divergences.endOf(theirs, here);
+        if (end == null) {
+            send(0, this::closeAtStandby);
+        } else if (timeline < theirs) {
+            resend(theirs, Math.min(end, there.position), () -> {});
+        } else if (there.position < end) {
+            Branch branch =
+                    here.branch.lineage().stream()
+                            .filter(b -> b.timeline() == theirs)
+                            .findFirst()
+                            .orElseThrow();
+            send(end - there.position, () -> deliver(branch, end));
+        } else if (theirs == here.branch.timeline()) {
             caughtUp();
-            return;
+        } else if (there.position > end) {
+            // The sender has caught up at the end of the timeline, so the standby's last reply
+            // counts.
+            caughtUp();
+            send(0, this::closeAtStandby);
+        } else {
+            switchTimeline(there, here);
         }
-        long bytes = Math.max(0, position - there.position);
-        long transfer = bytes * world.streaming().nanosPerByte();
-        inFlight = true;
-        String from = source.machine().name();
-        String to = standby.machine().name();
-        world.scheduler()
-                .in(
-                        world.network().delayNanos(from, to) + transfer,
-                        () -> arrived(branch, position));
     }
 
-    private void arrived(Branch branch, long position) {
-        inFlight = false;
-        if (!sourceOpen || !standbyOpen || !connected()) {
-            return;
+    private void switchTimeline(DataDirectory there, DataDirectory here) {
+        streaming = false;
+        Branch next =
+                here.branch.lineage().reversed().stream()
+                        .filter(b -> b.timeline() > there.branch.timeline())
+                        .findFirst()
+                        .orElseThrow();
+        if (standby.replay().hasCaughtUp() && reachesStandby()) {
+            there.halfResent = true;
+            there.newestTimeline = Math.max(there.newestTimeline, here.branch.timeline());
+            long first =
+                    Math.min(
+                            next.forkAt() + PostgresServer.CHECKPOINT_BYTES,
+                            here.branch.reachInto(next, here.position));
+            resend(next.timeline(), there.position, () -> deliver(next, first));
         }
-        if (!standby.machine().isRunning()) {
-            return;
-        }
-        if (!standby.receive(this, branch, position)) {
-            return;
-        }
-        String from = standby.machine().name();
-        String to = source.machine().name();
-        world.scheduler().in(world.network().delayNanos(from, to), () -> acknowledged(position));
-        pump();
+    }
+
+    /// Every stream begins at the start of a segment.
+    private void resend(int of, long upTo, Runnable then) {
+        send(
+                upTo - world.streaming().segmentStart(upTo),
+                () -> {
+                    timeline = of;
+                    then.run();
+                });
+    }
+
+    private void send(long bytes, Runnable arrival) {
+        inFlight = true;
+        long delay = world.network().delayNanos(source.machine().name(), standbyName());
+        world.scheduler()
+                .in(
+                        delay + bytes * world.streaming().nanosPerByte(),
+                        () -> {
+                            inFlight = false;
+                            if (reachesStandby()) {
+                                arrival.run();
+                                pump();
+                            }
+                        });
+    }
+
+    private boolean reachesStandby() {
+        return sourceOpen
+                && standbyOpen
+                && connected()
+                && standby.machine().isRunning()
+                && standby.writesWalFrom(this);
+    }
+
+    private void deliver(Branch branch, long position) {
+        standby.receive(branch, position);
+        long delay = world.network().delayNanos(standbyName(), source.machine().name());
+        world.scheduler().in(delay, () -> acknowledged(position));
     }
 
     private void acknowledged(long position) {

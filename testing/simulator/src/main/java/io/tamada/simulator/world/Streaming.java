@@ -6,4 +6,15 @@ package io.tamada.simulator.world;
 /// @param retryNanos the interval at which a disconnected standby tries to connect
 /// @param timeoutNanos after which either end closes an interrupted connection
 /// @param replayNanos how long a standby that starts may replay its own WAL
-public record Streaming(long nanosPerByte, long retryNanos, long timeoutNanos, long replayNanos) {}
+/// @param segmentBytes `wal_segment_size`
+public record Streaming(
+        long nanosPerByte,
+        long retryNanos,
+        long timeoutNanos,
+        long replayNanos,
+        long segmentBytes) {
+    /// Returns where a stream begins that is requested for this position.
+    long segmentStart(long position) {
+        return position - position % segmentBytes;
+    }
+}

@@ -42,7 +42,8 @@ public final class World {
                         scheduler.random().nextInt(3) == 0 ? 2000 : 10,
                         5 * PostgresServer.SECONDS,
                         10 * PostgresServer.SECONDS,
-                        20 * PostgresServer.SECONDS);
+                        20 * PostgresServer.SECONDS,
+                        1 << 20);
         this.guarded = guarded;
         this.story = story;
         this.oracle = new Announcer(observers);

@@ -40,6 +40,7 @@ class SweepTest {
                 "three-members/quorum-strict/0ms/bulk-load/none-frozen/step-.*/a/",
                 "three-members/quorum/150ms/switchover/none-frozen/step-.*/b/",
                 "three-members/priority/0ms/switchover/none-frozen",
+                "reports/quorum-strict/0ms/nothing",
                 "three-members/quorum-strict/150ms/switchover/none-frozen/step-.*/b/",
                 "three-members/quorum/0ms/dcs-outage/none-frozen/step-.*/a/",
                 "three-members/priority-strict/0ms/standby-stalls/none-frozen/step-.*/a/",
@@ -60,7 +61,11 @@ class SweepTest {
     @CsvSource({
         "votes-with-old-position, three-members/quorum-strict/0ms/standby-stalls/c-frozen, NoConfirmedCommitLost",
         "local-commits-wait, local-commits/quorum-strict/0ms/bulk-load, AsyncLossBound",
-        "vouches-for-less, nofailover/quorum-strict/0ms/standby-stalls, NoConfirmedCommitLost"
+        "vouches-for-less, nofailover/quorum-strict/0ms/standby-stalls, NoConfirmedCommitLost",
+        "diverged-connects, no-rewind/quorum-strict/0ms/primary-reboots, NoCommitAlone",
+        "resent-segment-is-left, three-members/quorum-strict/0ms/switchover/none-frozen/step-.*/b/, WritesResume",
+        "queries-hold-replay, reports/quorum-strict/0ms/nothing, WritesResume",
+        "voter-leaves-failsafe, three-members/quorum-strict/0ms/primary-reboots/none-frozen, WritesResume"
     })
     @Tag("slow")
     void aRuleThatGoesTooFarIsCaught(String mutant, String only, String invariant) {

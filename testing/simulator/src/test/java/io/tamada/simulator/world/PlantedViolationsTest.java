@@ -3,6 +3,7 @@ package io.tamada.simulator.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Tags;
@@ -23,6 +24,7 @@ import io.tamada.simulator.invariant.Violation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -64,7 +66,12 @@ class PlantedViolationsTest {
         scheduler.runUntil(scheduler.nowNanos() + seconds * SECOND);
     }
 
-    private static void follow(PostgresServer standby, String name) {
+    private void follow(PostgresServer standby, String name) {
+        Objects.requireNonNull(world.machine(name))
+                .postgres()
+                .data()
+                .slots
+                .put(standby.machine().name(), Lsn.ZERO);
         standby.followFrom(new Upstream.Member(MemberName.of(name), "postgres://" + name));
     }
 

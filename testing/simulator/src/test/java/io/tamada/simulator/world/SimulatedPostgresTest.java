@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /// The simulator's PostgreSQL passes the same contract as the real one.
 class SimulatedPostgresTest extends PostgresContract implements PostgresContract.World {
@@ -86,5 +88,30 @@ class SimulatedPostgresTest extends PostgresContract implements PostgresContract
     @Override
     public void crash(String name) {
         host(name).postgres().crash();
+    }
+
+    @Override
+    public void writeBulk(String name) {
+        host(name).postgres().commit(300_000, _ -> {});
+    }
+
+    @Override
+    public BooleanSupplier beginCommit(String name) {
+        AtomicBoolean acknowledged = new AtomicBoolean();
+        host(name).postgres().commit(100, acknowledged::set);
+        return acknowledged::get;
+    }
+
+    @Override
+    public void holdReplay(String primary, String standby) {
+        host(standby).postgres().runReport(true);
+        write(primary);
+    }
+
+    @Override
+    public void interruptResend(String primary, String standby) {
+        DataDirectory data = host(standby).postgres().data();
+        data.halfResent = true;
+        data.newestTimeline = host(primary).postgres().data().newestTimeline;
     }
 }

@@ -2,7 +2,7 @@ package io.tamada.simulator.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
@@ -32,14 +32,17 @@ class WorldTest {
         pass(5);
         for (PostgresServer standby : List.of(b, c)) {
             standby.install(new DataDirectory(a.data()));
-            standby.followFrom(upstream("a"));
+            follow(standby, a);
             standby.start(true);
         }
         pass(10);
     }
 
-    private static Upstream upstream(String name) {
-        return new Upstream.Member(MemberName.of(name), "postgres://" + name);
+    private static void follow(PostgresServer standby, PostgresServer source) {
+        source.data().slots.put(standby.machine().name(), Lsn.ZERO);
+        standby.followFrom(
+                new Upstream.Member(
+                        source.machine().member(), "postgres://" + source.machine().name()));
     }
 
     private void pass(long seconds) {
@@ -113,11 +116,13 @@ class WorldTest {
         world.network().heal();
         assertThat(b.phase()).isEqualTo(Phase.PRIMARY);
         assertThat(b.data().branch.timeline()).isEqualTo(2);
-        assertThat(Divergences.compare(a.data(), true, b.data()))
+        assertThat(Divergences.compare(a.data(), Lsn.of(a.data().position), b.data()))
                 .isInstanceOf(Divergence.Diverged.class);
-        assertThat(Divergences.refusal(a.data(), b.data())).isNotNull();
+        assertThat(Divergences.refusal(a.data(), b.data(), world.streaming()))
+                .as("the source notices nothing within one segment")
+                .isNull();
 
-        c.followFrom(upstream("b"));
+        follow(c, b);
         pass(10);
         assertThat(c.isStreaming()).isTrue();
         assertThat(c.data().branch).isSameAs(b.data().branch);
@@ -132,10 +137,11 @@ class WorldTest {
         pass(3);
         assertThat(c.data().branch.timeline()).isEqualTo(b.data().branch.timeline());
         assertThat(c.data().branch.forkAt()).isEqualTo(b.data().branch.forkAt());
-        assertThat(Divergences.compare(c.data(), true, b.data()))
+        assertThat(Divergences.compare(c.data(), Lsn.of(c.data().position), b.data()))
                 .isInstanceOfSatisfying(
                         Divergence.Diverged.class, d -> assertThat(d.rewindable()).isFalse());
-        assertThat(Divergences.compare(a.data(), true, b.data())).isEqualTo(new Divergence.None());
+        assertThat(Divergences.compare(a.data(), Lsn.of(a.data().position), b.data()))
+                .isEqualTo(new Divergence.None());
     }
 
     @Test

@@ -6,6 +6,8 @@ import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.LeaseKeeper;
 import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -25,6 +27,8 @@ import io.tamada.testkit.InMemoryStore;
 import io.tamada.testkit.ManualTime;
 import io.tamada.testkit.StoreFaults;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -59,6 +63,21 @@ public abstract class PostgresContract {
 
         /// The server's process dies.
         void crash(String name);
+
+        /// A client commits a few hundred kilobytes.
+        void writeBulk(String name);
+
+        /// A client begins a commit that may have to wait. The result says whether it has been
+        /// acknowledged.
+        BooleanSupplier beginCommit(String name);
+
+        /// Starts a query on the standby that never ends, and commits something that conflicts with
+        /// it.
+        void holdReplay(String primary, String standby);
+
+        /// Leaves the standby as a stream does that has ended just after the primary's timeline
+        /// switch: with the history file, and the start of the new timeline's first segment.
+        void interruptResend(String primary, String standby);
     }
 
     protected abstract World world();
@@ -97,6 +116,16 @@ public abstract class PostgresContract {
         assertThat(look(name)).matches(wanted);
     }
 
+    private void await(BooleanSupplier condition) {
+        for (int i = 0; i < 3000; i++) {
+            if (condition.getAsBoolean()) {
+                return;
+            }
+            world().pause();
+        }
+        throw new AssertionError("timed out");
+    }
+
     private void succeed(String name, PostgresTask task) {
         assertThat(run(name, task)).isEqualTo(TaskResult.success());
     }
@@ -112,6 +141,11 @@ public abstract class PostgresContract {
     private void bootstrap(String primary, String standby) {
         succeed(primary, new PostgresTask.Initialize());
         succeed(primary, new PostgresTask.FinishBootstrap());
+        join(primary, standby);
+    }
+
+    private void join(String primary, String standby) {
+        world().createSlot(primary, standby);
         succeed(standby, new PostgresTask.Clone(world().upstream(primary), false));
         succeed(standby, new PostgresTask.StartStandby(world().upstream(primary), false, TIMEOUT));
         await(standby, s -> s instanceof LocalPostgres.Standby b && b.isStreaming());
@@ -230,5 +264,188 @@ public abstract class PostgresContract {
         bootstrap("a", "b");
         assertThat(world().member("a").fence(world().soon())).isTrue();
         assertThat(look("a")).matches(s -> s instanceof LocalPostgres.Stopped d && !d.crashed());
+    }
+
+    // ---- replication
+
+    private LocalPostgres.Standby standby(String name) {
+        await(name, LocalPostgres.Standby.class::isInstance);
+        return (LocalPostgres.Standby) look(name);
+    }
+
+    /// Waits until the standby has received all WAL, and returns its end.
+    private Lsn receive(String primary, String standby) {
+        Lsn end = ((LocalPostgres.Primary) look(primary)).position();
+        await(standby, s -> s instanceof LocalPostgres.Standby b && !b.position().isBefore(end));
+        return end;
+    }
+
+    private void follow(String name, Upstream upstream) throws InterruptedException {
+        assertThat(apply(name, new PostgresOrder.Follow(upstream, false)))
+                .isEqualTo(OrderResult.DONE);
+    }
+
+    private void detach(String name) throws InterruptedException {
+        follow(name, Upstream.none());
+        await(name, s -> s instanceof LocalPostgres.Standby b && !b.isStreaming());
+    }
+
+    private void stop(String name) {
+        succeed(name, new PostgresTask.Stop(Mode.FAST, false, null, Reason.SHUTDOWN));
+    }
+
+    private void promote(String name) throws InterruptedException {
+        succeed(name, new PostgresTask.Promote(lease(true), TIMEOUT));
+    }
+
+    private void makeSynchronous(String primary, String standby) throws InterruptedException {
+        ClusterSettings mode =
+                ClusterSettings.of(ConfigDocument.of(Map.of("synchronous_mode", true)));
+        assertThat(apply(primary, new PostgresOrder.Configure(mode))).isEqualTo(OrderResult.DONE);
+        assertThat(apply(primary, new PostgresOrder.SetSynchronousStandbys(standby)))
+                .isEqualTo(OrderResult.DONE);
+        await(
+                primary,
+                s ->
+                        s instanceof LocalPostgres.Primary p
+                                && p.synchronousStandbyNames().equals(standby));
+        world().pause();
+    }
+
+    private void holdReplay(String primary, String standby) {
+        world().holdReplay(primary, standby);
+        await(standby, _ -> world().member(standby).facts().recoveryConflict());
+    }
+
+    private Divergence compare(String name, String primary) throws InterruptedException {
+        return world().member(name).divergenceFrom(world().upstream(primary), world().soon());
+    }
+
+    /// Watches for longer than a standby needs to connect.
+    private void assertWaits(BooleanSupplier commit) {
+        for (int i = 0; i < 25; i++) {
+            world().pause();
+            assertThat(commit.getAsBoolean()).as("acknowledged").isFalse();
+        }
+    }
+
+    @Test
+    void aDivergedStandbyConfirmsCommitsThatItLacksEvenAfterItHasLeft()
+            throws InterruptedException {
+        bootstrap("a", "b");
+        world().write("a");
+        receive("a", "b");
+        detach("b");
+        world().writeBulk("a");
+        stop("a");
+        promote("b");
+        world().createSlot("b", "a");
+        makeSynchronous("b", "a");
+        BooleanSupplier commit = world().beginCommit("b");
+        assertWaits(commit);
+
+        succeed("a", new PostgresTask.StartStandby(world().upstream("b"), false, TIMEOUT));
+        await(commit);
+        assertThat(compare("a", "b")).isInstanceOf(Divergence.Diverged.class);
+        stop("a");
+        await(world().beginCommit("b"));
+    }
+
+    @Test
+    void aStandbyKeepsItsStreamAndConfirmsCommitsUntilItHasReplayedThem()
+            throws InterruptedException {
+        bootstrap("a", "b");
+        holdReplay("a", "b");
+        makeSynchronous("a", "b");
+        follow("b", Upstream.none());
+
+        await(world().beginCommit("a"));
+        assertThat(standby("b"))
+                .matches(b -> b.isStreaming() && b.replayed().isBefore(b.received()));
+
+        assertThat(apply("b", new PostgresOrder.ResumeReplay())).isEqualTo(OrderResult.DONE);
+        await("b", s -> s instanceof LocalPostgres.Standby b && !b.isStreaming());
+        assertThat(world().member("b").facts().recoveryConflict()).isFalse();
+    }
+
+    @Test
+    void aStandbyOpensNoStreamUntilItHasReplayedItsWalAndHasItsSlot() throws InterruptedException {
+        bootstrap("a", "b");
+        join("a", "c");
+        holdReplay("a", "c");
+        stop("a");
+        promote("b");
+        makeSynchronous("b", "c");
+        world().createSlot("b", "c");
+        follow("c", world().upstream("b"));
+        BooleanSupplier first = world().beginCommit("b");
+        assertWaits(first);
+        assertThat(compare("c", "b")).isEqualTo(new Divergence.None());
+        assertThat(apply("c", new PostgresOrder.ResumeReplay())).isEqualTo(OrderResult.DONE);
+        await(first);
+
+        makeSynchronous("b", "a");
+        succeed("a", new PostgresTask.StartStandby(world().upstream("b"), false, TIMEOUT));
+        BooleanSupplier second = world().beginCommit("b");
+        assertWaits(second);
+        world().createSlot("b", "a");
+        await(second);
+    }
+
+    @Test
+    void aPromotionReplaysAllWalDespiteAQuery() throws InterruptedException {
+        bootstrap("a", "b");
+        holdReplay("a", "b");
+        stop("a");
+        promote("b");
+
+        assertThat(compare("a", "b")).isEqualTo(new Divergence.None());
+    }
+
+    @Test
+    void walPastTheForkPointCountsBeforeItIsReplayed() throws InterruptedException {
+        bootstrap("a", "b");
+        join("a", "c");
+        holdReplay("a", "c");
+        receive("a", "b");
+        detach("b");
+        world().write("a");
+        stop("a");
+        promote("b");
+        assertThat(compare("c", "b")).isInstanceOf(Divergence.Undecided.class);
+        assertThat(world().member("c").fence(world().soon())).isTrue();
+        assertThat(compare("c", "b")).isInstanceOf(Divergence.Undecided.class);
+
+        succeed("c", new PostgresTask.StartStandby(Upstream.none(), false, TIMEOUT));
+        await("c", s -> s instanceof LocalPostgres.Standby c && !c.isReplayingOwn());
+        assertThat(compare("c", "b")).isInstanceOf(Divergence.Diverged.class);
+    }
+
+    @Test
+    void aSegmentThatWasSentAgainInPartHidesNoWalFromAStartOrAPromotion()
+            throws InterruptedException {
+        bootstrap("a", "b");
+        join("a", "c");
+        world().writeBulk("a");
+        Lsn end = receive("a", "c");
+        stop("a");
+        detach("c");
+        promote("b");
+        succeed("a", new PostgresTask.StartStandby(Upstream.none(), false, TIMEOUT));
+        world().interruptResend("b", "a");
+        world().interruptResend("b", "c");
+        world().crash("b");
+
+        assertThat(world().member("c").fence(world().soon())).isTrue();
+        succeed("c", new PostgresTask.StartStandby(Upstream.none(), false, TIMEOUT));
+        await("c", s -> s instanceof LocalPostgres.Standby c && !c.isReplayingOwn());
+        assertThat(standby("c").position()).isGreaterThan(end);
+
+        succeed("a", new PostgresTask.Promote(lease(true), TIMEOUT, List.of(Timeline.of(2))));
+
+        makeSynchronous("a", "c");
+        assertThat(compare("c", "a")).isEqualTo(new Divergence.None());
+        follow("c", world().upstream("a"));
+        await(world().beginCommit("a"));
     }
 }

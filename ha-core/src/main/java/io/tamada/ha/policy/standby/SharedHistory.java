@@ -1,0 +1,65 @@
+package io.tamada.ha.policy.standby;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.election.Timelines;
+
+/// Decides whether a standby may connect to the leader.
+///
+/// PostgreSQL does not keep a diverged standby out. It sends the rest of the old timeline, and
+/// takes the position in the standby's reply as a confirmation of its own commits up to there. A
+/// standby therefore connects only when the leader is known to have all of its WAL.
+///
+/// A standby cluster is exempt: it has no commits, and its source may never respond to a
+/// comparison.
+public final class SharedHistory {
+    private SharedHistory() {}
+
+    /// Whether the leader's member key shows that it has all local WAL. If it does not, only a
+    /// comparison with this leader can.
+    public static boolean isEvident(DecisionContext d, ClusterView view) {
+        MemberStatus leader = view.leaderMember();
+        Timeline mine = d.seen.postgres().timeline();
+        if (d.standbyCluster()) {
+            return true;
+        }
+        if (leader == null
+                || mine == null
+                || !mine.equals(leader.timeline())
+                || Timelines.conflictsWithLeader(d.seen)) {
+            return false;
+        }
+        // The timeline of a leader that is still a standby will end at its position.
+        Lsn end = leader.position();
+        return leader.isPrimary()
+                || (end != null
+                        && d.seen.postgres() instanceof LocalPostgres.Standby standby
+                        && !standby.isReplayingOwn()
+                        && !standby.position().isAfter(end));
+    }
+
+    /// Whether the local data has diverged, or will when the standby has replayed what it has.
+    static boolean isRefuted(DecisionContext d, ClusterView view) {
+        return !d.standbyCluster()
+                && (d.memory.rewind.divergence() != null
+                        || (d.memory.rewind.isPending()
+                                && d.seen.recoveryConflict()
+                                && d.seen.postgres() instanceof LocalPostgres.Standby standby
+                                && Timelines.isOffLeadersBranch(
+                                        view, d.seen.data().lineage(), standby.position())));
+    }
+
+    /// Whether a comparison or a repair must precede a stream from this upstream.
+    public static boolean isInDoubt(DecisionContext d, Upstream wanted) {
+        return wanted instanceof Upstream.Member
+                && !d.standbyCluster()
+                && d.memory.rewind.isOpen()
+                && d.notYet(Rule.FOLLOW);
+    }
+}

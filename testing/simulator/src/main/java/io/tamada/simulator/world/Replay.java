@@ -1,0 +1,70 @@
+package io.tamada.simulator.world;
+
+import org.jspecify.annotations.Nullable;
+
+/// The startup process of a standby. It applies WAL later than the WAL receiver writes it, and it
+/// starts or stops that receiver only when it has nothing left to apply.
+final class Replay {
+    private final World world;
+    private final PostgresServer server;
+    private long ownUntilNanos;
+
+    /// The position after which all WAL conflicts with a running query; null if there is none.
+    private @Nullable Long heldAt;
+
+    Replay(World world, PostgresServer server) {
+        this.world = world;
+        this.server = server;
+    }
+
+    /// The server has reached its minimum recovery point, and accepts connections.
+    ///
+    /// @return how long it takes to replay the rest of its own WAL
+    long begin() {
+        DataDirectory data = server.data();
+        // Derived from the position, so that the random stream is unaffected.
+        long nanos =
+                data.recoveryPoint >= data.position
+                        ? 0
+                        : data.position % 20 * world.streaming().replayNanos() / 20;
+        ownUntilNanos = world.scheduler().nowNanos() + nanos;
+        heldAt = null;
+        return nanos;
+    }
+
+    /// Whether it is still replaying the WAL that it had at startup.
+    boolean isAtOwnWal() {
+        return world.scheduler().nowNanos() < ownUntilNanos;
+    }
+
+    long position() {
+        DataDirectory data = server.data();
+        return isAtOwnWal() ? data.recoveryPoint : heldAt != null ? heldAt : data.position;
+    }
+
+    boolean hasCaughtUp() {
+        return position() >= server.data().position;
+    }
+
+    boolean hasConflict() {
+        return heldAt != null && !isAtOwnWal() && !hasCaughtUp();
+    }
+
+    void beginQuery() {
+        if (heldAt == null) {
+            heldAt = server.data().position;
+        }
+    }
+
+    void endQuery() {
+        heldAt = null;
+    }
+
+    /// The first record of a timeline conflicts with no query.
+    void enteredTimeline(long position) {
+        server.data().recoveryPoint = position;
+        if (heldAt != null) {
+            heldAt = position;
+        }
+    }
+}
