@@ -26,6 +26,9 @@ public abstract class ServerProcess implements AutoCloseable {
     private static final int ANSWER_MILLIS = 10_000;
     private static final int ANSWER_BYTES_MAX = 16 << 20;
 
+    /// The exit code after SIGKILL.
+    private static final int KILLED = 128 + 9;
+
     private final Path folder;
     private @Nullable Process process;
 
@@ -111,6 +114,11 @@ public abstract class ServerProcess implements AutoCloseable {
 
     @Override
     public void close() {
+        Process last = process;
+        if (last != null && !last.isAlive() && last.exitValue() != KILLED) {
+            // A test sees only that the server is unreachable, and the directory is about to go.
+            System.err.println("The server in " + folder + " has exited by itself:\n" + said());
+        }
         kill();
     }
 
