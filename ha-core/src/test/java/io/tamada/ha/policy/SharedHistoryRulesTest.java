@@ -4,10 +4,14 @@ import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.upstreamOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
@@ -18,6 +22,7 @@ import io.tamada.ha.port.PostgresTask;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +135,32 @@ class SharedHistoryRulesTest {
         Turn turn =
                 afterFailover()
                         .postgres(Given.streaming(1, 1000, upstreamOf("c")))
+                        .compared(DIVERGED)
+                        .turn();
+
+        assertThat(turn.ordered(Rule.FOLLOW)).isEqualTo(DETACH);
+    }
+
+    @Test
+    void neither_does_a_stream_from_the_leader_on_a_timeline_that_it_has_left() {
+        Turn turn =
+                afterFailover()
+                        .member(
+                                "b",
+                                m ->
+                                        m.extra(
+                                                ConfigDocument.of(
+                                                        Map.of(
+                                                                MemberStatus.LINEAGE,
+                                                                "1@0/0 2@0/100#7"))))
+                        .data(
+                                new DataFacts(
+                                        Set.of(),
+                                        null,
+                                        DataFacts.Interrupted.NOTHING,
+                                        false,
+                                        Lineage.parse("1@0/0"),
+                                        1))
                         .compared(DIVERGED)
                         .turn();
 

@@ -157,17 +157,16 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     /// Schedules a timeline comparison if the leader is on a newer timeline or another branch, or
     /// streaming does not start.
     private void suspectNewTimeline(LocalPostgres.Standby standby) {
-        if ((standby.isStreaming()
-                        && !d.seen.recoveryConflict()
-                        && !Timelines.conflictsWithLeader(d.seen))
-                || d.memory.rewind.isOpen()) {
+        // The leader's key shows another branch before the promotion. A stream does not refute
+        // that: a
+        // diverged standby receives the rest of its timeline again and again.
+        boolean elsewhere =
+                Timelines.isOffLeadersBranch(view, d.seen.data().lineage(), standby.position());
+        if ((standby.isStreaming() && !elsewhere) || d.memory.rewind.isOpen()) {
             return;
         }
         MemberStatus leading = view.member(leader);
         boolean newer = isOnNewerTimeline(leading, standby);
-        // Streaming would mix two branches, and the leader's key shows this before its promotion.
-        boolean elsewhere =
-                Timelines.isOffLeadersBranch(view, d.seen.data().lineage(), standby.position());
         boolean unchecked = d.memory.rewind instanceof RewindState.Unsuspected;
         if (newer || elsewhere || (unchecked && leading != null && leading.isPrimary())) {
             RewindState.suspect(d);

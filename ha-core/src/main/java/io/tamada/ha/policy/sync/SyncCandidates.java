@@ -127,12 +127,12 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         return sorted(rows);
     }
 
-    /// Patroni and earlier releases let such a standby connect, and its sender is `streaming` for a
-    /// moment each time.
+    /// Such a standby connects until its agent detaches it, and is `streaming` for a moment each
+    /// time. Only a member with a lineage is known to publish its timeline and position together.
     private static boolean hasDiverged(LocalPostgres.Primary p, MemberStatus member) {
         Lsn end = member.replayed() != null ? member.replayed() : member.position();
         return end != null
-                && !Eligibility.receivesWal(member)
+                && (member.lineage().isKnown() || !Eligibility.receivesWal(member))
                 && Eligibility.hasDiverged(p.history(), Timelines.number(member.timeline()), end);
     }
 

@@ -41,6 +41,7 @@ class SweepTest {
                 "three-members/quorum/150ms/switchover/none-frozen/step-.*/b/",
                 "three-members/priority/0ms/switchover/none-frozen",
                 "reports/quorum-strict/0ms/nothing",
+                "three-members/priority-strict/150ms/primary-reboots/b-frozen/step-4./c/",
                 "three-members/quorum-strict/150ms/switchover/none-frozen/step-.*/b/",
                 "three-members/quorum/0ms/dcs-outage/none-frozen/step-.*/a/",
                 "three-members/priority-strict/0ms/standby-stalls/none-frozen/step-.*/a/",
