@@ -3,6 +3,8 @@ package io.tamada.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.health.ClusterHealth;
+import io.tamada.ha.policy.Rule;
+import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Dcs;
@@ -12,6 +14,7 @@ import io.tamada.harness.Timings;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Freezer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
@@ -136,5 +139,46 @@ class StrictFailoverTest {
                                 .contains(
                                         "would block commits until %s has replayed its WAL: recovery_min_apply_delay is 1h"
                                                 .formatted(unfit)));
+    }
+
+    /// Recovery looks for a newer timeline when it starts and when it is promoted, and fails if
+    /// `restore_command` exits with more than 125.
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "sleep 600"})
+    void aWinnerThatCrashesInItsPromotionGivesWay(String atNextStart) throws Exception {
+        Cluster cluster = strict().start();
+        Eventually.await("two voters", () -> cluster.synchronousStandbys().size() == 2);
+        Member primary = cluster.awaitPrimary();
+        Member winner = cluster.standbys().getFirst();
+        Path script =
+                Files.writeString(
+                        folder.resolve("restore"),
+                        """
+                        case $1 in *.history) ;; *) exit 1 ;; esac
+                        mv "$0.elected" "$0.crashed" 2>/dev/null && exit 200
+                        test -e "$0.crashed" && %s
+                        exit 1
+                        """
+                                .formatted(atNextStart));
+        winner.edit(
+                "postgresql: {pre_promote: 'touch %1$s.elected', recovery_conf: {restore_command: 'sh %1$s %%f'}}"
+                        .formatted(script));
+        winner.rest().post("/reload", Map.of());
+        Eventually.await(
+                "the reload",
+                () -> winner.query("SHOW restore_command").contains(script.toString()));
+
+        try (AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members())) {
+            writes.awaitMore(3);
+            Cluster.askForSwitchover(primary, winner);
+            Eventually.await(
+                    "it gives way",
+                    Cluster.TIMEOUT,
+                    () -> winner.log().contains("[rule=" + Rule.PROMOTION_STALLED.label()));
+            cluster.awaitPrimaryAmong(cluster.membersExcept(winner));
+            writes.awaitMore(3);
+            assertThat(writes.lost()).isEmpty();
+        }
+        winner.killHost();
     }
 }
