@@ -2,6 +2,7 @@ package io.tamada.pg.health;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.WalSegment;
@@ -19,9 +20,10 @@ public final class LocalWal {
     /// The startup process has a record but is not applying it yet.
     private static final String HOLDS_BACK =
             """
-            SELECT pg_is_wal_replay_paused() OR EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
-              AND (wait_event ~ '^Recovery(ApplyDelay|Pause|Conflict)' OR wait_event_type IN ('Lock', 'BufferPin', 'Buffer')))\
-            """;
+            SELECT pg_is_wal_replay_paused() OR %s OR EXISTS (SELECT FROM pg_stat_activity
+              WHERE backend_type = 'startup' AND wait_event IN ('RecoveryApplyDelay', 'RecoveryPause'))\
+            """
+                    .formatted(ConflictingQueries.EXIST);
 
     /// The offset of `xlp_pageaddr` in a page header.
     private static final int PAGE_ADDRESS = 8;
