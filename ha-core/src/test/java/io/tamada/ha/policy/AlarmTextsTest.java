@@ -152,7 +152,8 @@ class AlarmTextsTest {
         Given standby = given();
         long since = standby.observation().now() - LONG.toNanos();
         Observation seen =
-                standby.remember(m -> m.stream = new StreamMemory(Lsn.ZERO, since, since, null))
+                standby.remember(m ->
+                                m.stream = new StreamMemory(Lsn.ZERO, since, since, null, null))
                         .observation();
         assertAlarm(StarvedStandby.problem(seen, seen.memory()), "receives no WAL", "pg_hba.conf");
     }

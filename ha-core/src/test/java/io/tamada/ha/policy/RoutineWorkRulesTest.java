@@ -137,4 +137,20 @@ class RoutineWorkRulesTest {
 
         leader.later(LATER).turn().ends(Rule.REWIND);
     }
+
+    @Test
+    void streams_that_end_at_once_do_not_postpone_the_comparison() {
+        Given leader = given().standbyCluster().iLead().compared(new Divergence.Diverged("forked"));
+        Upstream remote =
+                new Upstream.Remote(
+                        Objects.requireNonNull(leader.observation().settings().standbyCluster()));
+        leader.postgres(Given.standby(1, 1000, remote, null)).turn();
+        leader.turn();
+
+        leader.later(LATER)
+                .postgres(Given.standby(1, 1000, remote, "streaming"))
+                .turn()
+                .never(Rule.COMPARE_WITH_LEADER);
+        leader.postgres(Given.standby(1, 1000, remote, null)).turn().ends(Rule.REWIND);
+    }
 }

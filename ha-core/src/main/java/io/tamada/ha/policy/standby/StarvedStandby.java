@@ -27,6 +27,9 @@ public final class StarvedStandby {
     /// How long a `replicatefrom` member that looks healthy but sends no WAL is bypassed.
     private static final Duration BYPASS = Duration.ofMinutes(5);
 
+    /// A diverged standby is `streaming` for a moment in each attempt.
+    private static final Duration STREAM_MIN = Duration.ofSeconds(1);
+
     private StarvedStandby() {}
 
     static StreamMemory remembered(DecisionContext d) {
@@ -34,12 +37,27 @@ public final class StarvedStandby {
         if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)) {
             return StreamMemory.NONE.bypassing(before.bypassUntilNanos());
         }
-        boolean starved = standby.position().equals(before.position()) && expectsWal(d, standby);
-        if (starved && before.starvedSinceNanos() != null) {
+        boolean still = standby.position().equals(before.position());
+        boolean starved = still && expectsWal(d, standby);
+        Long starvedSince = before.starvedSinceNanos();
+        StreamMemory.Respite respite = before.respite();
+        if (starved && starvedSince != null) {
             return before;
         }
+        if (starved && respite != null && !standby.isStreaming()) {
+            return before.with(respite.starvedSinceNanos(), null);
+        }
+        if (still && !starved && standby.isStreaming()) {
+            if (starvedSince != null) {
+                return before.with(null, new StreamMemory.Respite(starvedSince, d.seen.now()));
+            }
+            if (respite != null && !d.hasElapsed(respite.beganNanos(), STREAM_MIN)) {
+                return before;
+            }
+        }
         Long since = d.since(null, starved);
-        return new StreamMemory(standby.position(), since, d.seen.now(), before.bypassUntilNanos());
+        return new StreamMemory(
+                standby.position(), since, d.seen.now(), before.bypassUntilNanos(), null);
     }
 
     private static boolean expectsWal(DecisionContext d, LocalPostgres.Standby standby) {
