@@ -90,6 +90,8 @@ public enum Rule {
     COMPARE_WITH_LEADER(Topic.DIVERGENCE, "comparing timelines with the leader"),
     DIVERGENCE_UNKNOWN("waiting to check whether the data has diverged: %s"),
     WAIT_FOR_LEADER_CHECKPOINT("waiting for the checkpoint of %s before pg_rewind"),
+    WAIT_TO_LEAVE_SYNC_KEY(
+            "not changing the data yet: waiting for the leader to remove this member from /sync"),
     REWIND("running pg_rewind: %s"),
     REWIND_FAILED("pg_rewind failed and will be retried: %s"),
     HALF_REWOUND(

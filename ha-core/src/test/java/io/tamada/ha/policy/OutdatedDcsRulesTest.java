@@ -239,7 +239,7 @@ class OutdatedDcsRulesTest {
                 .compared(new Divergence.Diverged("later"))
                 .turn()
                 .holds(Rule.NEWER_TIMELINE_KEPT)
-                .because("restored from a backup");
+                .because("ALARM: the data is on a later timeline");
     }
 
     @Test

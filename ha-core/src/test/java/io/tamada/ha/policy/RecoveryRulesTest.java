@@ -327,6 +327,17 @@ class RecoveryRulesTest {
     }
 
     @Test
+    void a_voter_is_rewound_when_it_has_left_the_sync_key_or_after_ten_seconds() {
+        Given voter = diverged().sync("b", "a,c", 1);
+        voter.turn().ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
+        voter.later(Duration.ofSeconds(10)).turn().ends(Rule.REWIND);
+
+        diverged().sync("b", "a", 0).turn().ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
+        diverged().sync("b", "c", 0).turn().ends(Rule.REWIND);
+        diverged().sync("b", "a,c", 1).without("c").turn().ends(Rule.REWIND);
+    }
+
+    @Test
     void nothing_is_compared_with_a_leader_that_is_no_primary_yet() {
         diverged()
                 .member("b", m -> m.role(MemberRole.REPLICA))

@@ -34,10 +34,14 @@ public record AgentState(
                 new AgentState(first, d.paused(), s.configured, s.startedWithoutStore, dcs);
     }
 
-    /// A write without a response shows an outage as well as a failed read does.
+    /// A write without a response shows an outage as well as a failed read does. So does a cycle
+    /// that outlasts its view: the other members have waited for the same peers, and lost their
+    /// keys.
     public static void update(DecisionContext d) {
         AgentState s = d.memory.agent;
-        if (d.seen.evidence().outcomes().values().stream().anyMatch(AgentState::isUnanswered)) {
+        if (d.seen.view() == null
+                || d.seen.evidence().outcomes().values().stream()
+                        .anyMatch(AgentState::isUnanswered)) {
             d.memory.agent =
                     new AgentState(
                             s.firstTurnNanos,

@@ -198,7 +198,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
             return refuse(id, Reason.NO_LEADER, "Cluster has no leader, can not reinitialize");
         }
         PostgresTask copy = new PostgresTask.Reinitialize(source, fromLeader);
-        Decision duty = SyncStandbyRelease.request(d, view);
+        Decision duty = SyncStandbyRelease.beforeReplacement(d, view);
         return duty != null ? duty : d.said(new Decision.Begin(Rule.REINITIALIZE, copy, id));
     }
 

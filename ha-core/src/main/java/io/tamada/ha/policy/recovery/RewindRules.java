@@ -14,6 +14,7 @@ import io.tamada.ha.policy.election.LeaderProbe;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.standby.Upstreams;
+import io.tamada.ha.policy.sync.SyncStandbyRelease;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
@@ -137,6 +138,10 @@ public final class RewindRules {
             alarm(d);
             return d.hold(Rule.NEWER_TIMELINE_KEPT);
         }
+        if ((Problems.canRewind(d.seen) || Problems.mayCloneDiverged(d.seen))
+                && SyncStandbyRelease.keepsData(d, view, d.memory.waits.waiting())) {
+            return d.holdFor(SOON, Rule.WAIT_TO_LEAVE_SYNC_KEY);
+        }
         if (needed.isForGood()) {
             return sameNumberedBranch(d, source, reason);
         }
@@ -199,7 +204,7 @@ public final class RewindRules {
     private static void alarm(DecisionContext d) {
         Problem alarm = Problems.of(d.seen, d.memory.rewind);
         if (alarm != null) {
-            d.warn("ALARM: " + alarm.text());
+            d.warn("ALARM: " + alarm.message());
         }
     }
 }

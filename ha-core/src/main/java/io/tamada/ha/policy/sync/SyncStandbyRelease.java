@@ -1,6 +1,8 @@
 package io.tamada.ha.policy.sync;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SyncState;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
@@ -15,7 +17,33 @@ public final class SyncStandbyRelease {
 
     private static final Duration SOON = Duration.ofMillis(200);
 
+    private static final Duration KEEP_DATA_MAX = Duration.ofSeconds(10);
+
     private SyncStandbyRelease() {}
+
+    /// Whether a rewind or a new copy must wait, because another standby could not be elected
+    /// without this member's position. The leader ends that once the other standby streams.
+    ///
+    /// @param since when the wait began; null if it has not
+    public static boolean keepsData(DecisionContext d, ClusterView view, @Nullable Long since) {
+        SyncState sync = view.sync().value();
+        return sync.lists(d.me())
+                && !d.hasLasted(since, KEEP_DATA_MAX)
+                && view.members().values().stream()
+                        .filter(other -> other.isRunning() && !other.tags().noSync())
+                        .map(MemberStatus::name)
+                        .filter(other -> !other.equals(d.me()) && !sync.isLeader(other))
+                        .anyMatch(other -> sync.quorum() > 0 || !sync.lists(other));
+    }
+
+    /// Like [#request], for a standby whose data is about to be replaced.
+    public static @Nullable Decision beforeReplacement(DecisionContext d, ClusterView view) {
+        Decision duty = request(d, view);
+        Long since = d.memory.requests.syncDutyReleasedAtNanos();
+        return duty == null && since != null && keepsData(d, view, since)
+                ? d.holdFor(SOON, Rule.WAIT_TO_LEAVE_SYNC_KEY)
+                : duty;
+    }
 
     /// @return null if the standby may stop
     public static @Nullable Decision request(DecisionContext d, ClusterView view) {

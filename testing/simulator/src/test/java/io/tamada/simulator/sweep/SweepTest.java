@@ -41,6 +41,8 @@ class SweepTest {
                 "three-members/quorum/150ms/switchover/none-frozen/step-.*/b/",
                 "three-members/priority/0ms/switchover/none-frozen",
                 "reports/quorum-strict/0ms/nothing",
+                "voter-and-observers/quorum/150ms/switchover/none-frozen/step-./b.d.e/",
+                "external-dcs/quorum/150ms/primary-reboots/none-frozen/step-(1[5-9]|2.)/b/",
                 "three-members/priority-strict/150ms/primary-reboots/b-frozen/step-4./c/",
                 "three-members/quorum-strict/150ms/switchover/none-frozen/step-.*/b/",
                 "three-members/quorum/0ms/dcs-outage/none-frozen/step-.*/a/",
@@ -59,12 +61,27 @@ class SweepTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "reports/priority/150ms/primary-agent-crashes/none-frozen/step-(19|2.)/c/",
+                "local-commits/quorum-strict/150ms/clone/none-frozen/step-./a/"
+            })
+    @Tag("slow")
+    void dataThatAnElectionNeedsIsNeitherRewoundNorReplaced(String only) {
+        assertThat(run(Variant.PRODUCTION, only))
+                .isNotEmpty()
+                .allSatisfy(result ->
+                        assertThat(result.violation()).as(result.trial().name()).isNull());
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "votes-with-old-position, three-members/quorum-strict/0ms/standby-stalls/c-frozen, NoConfirmedCommitLost",
         "local-commits-wait, local-commits/quorum-strict/0ms/bulk-load, AsyncLossBound",
         "vouches-for-less, nofailover/quorum-strict/0ms/standby-stalls, NoConfirmedCommitLost",
         "diverged-connects, no-rewind/quorum-strict/0ms/primary-reboots, NoCommitAlone",
         "resent-segment-is-left, three-members/quorum-strict/0ms/switchover/none-frozen/step-.*/b/, WritesResume",
+        "unconfirmed-counts, three-members/priority-strict/0ms/standby-crashes/none-frozen/step-.*/a/, NoConfirmedCommitLost",
         "queries-hold-replay, reports/quorum-strict/0ms/nothing, WritesResume",
         "voter-leaves-failsafe, three-members/quorum-strict/0ms/primary-reboots/none-frozen, WritesResume"
     })
