@@ -25,7 +25,7 @@ final class Tls {
         try {
             return TlsManagers.context(keys(access), trust(access));
         } catch (FileSystemException e) {
-            throw problem("cannot read " + e, e);
+            throw problem("cannot read " + Errors.text(e), e);
         } catch (IOException e) {
             throw problem(Errors.text(e), e);
         }

@@ -62,7 +62,7 @@ public record PemTls(
         try {
             return loader.load();
         } catch (FileSystemException e) {
-            throw new IllegalArgumentException(section + ": cannot read " + e, e);
+            throw new IllegalArgumentException(section + ": cannot read " + Errors.text(e), e);
         } catch (IOException e) {
             throw new IllegalArgumentException(section + ": " + Errors.text(e), e);
         }

@@ -77,7 +77,10 @@ public final class RenewingFiles<T> {
             try {
                 refresh();
             } catch (IOException e) {
-                warn(e instanceof FileSystemException ? "cannot read " + e : Errors.text(e));
+                warn(
+                        e instanceof FileSystemException
+                                ? "cannot read " + Errors.text(e)
+                                : Errors.text(e));
             }
         }
         return current;

@@ -2,8 +2,8 @@ package io.tamada.ha.model;
 
 import io.tamada.ha.model.Alarm.Severity;
 
-/// A kind of alarm. A module declares its own kinds as constants; those of the engine are here. The
-/// runbook has an entry for each.
+/// A kind of alarm. A module declares its own kinds as constants; those of the engine, and those
+/// that the verdict reads, are here. The runbook has an entry for each.
 ///
 /// @param id the name that programs read, in `snake_case`; it never changes
 public record AlarmCode(String id, Severity severity) {
@@ -35,6 +35,16 @@ public record AlarmCode(String id, Severity severity) {
 
     public static final AlarmCode COMMITS_BLOCKED = critical("commits_blocked");
     public static final AlarmCode SLOT_RETAINS_WAL = warning("slot_retains_wal");
+    public static final AlarmCode REPLICATION_LOGIN_REFUSED = warning("replication_login_refused");
+    public static final AlarmCode COMMITS_WAITING = critical("commits_waiting");
+    public static final AlarmCode ARCHIVING_FAILED = warning("archiving_failed");
+    public static final AlarmCode WAL_NOT_ARCHIVED = warning("wal_not_archived");
+    public static final AlarmCode ARCHIVE_INCOMPLETE = warning("archive_incomplete");
+    public static final AlarmCode TIMELINE_GAP = warning("timeline_gap");
+    public static final AlarmCode FOREIGN_TIMELINE = warning("foreign_timeline");
+    public static final AlarmCode CERTIFICATE_EXPIRED = critical("certificate_expired");
+    public static final AlarmCode DCS_NO_MAJORITY = critical("dcs_no_majority");
+    public static final AlarmCode DCS_VOTER_UNREACHABLE = warning("dcs_voter_unreachable");
 
     /// Stands for an alarm whose source gives only a text.
     public static final AlarmCode OTHER = warning("other");

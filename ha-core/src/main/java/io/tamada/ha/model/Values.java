@@ -115,4 +115,9 @@ public final class Values {
         }
         return text.startsWith("-") ? magnitude.negate() : magnitude;
     }
+
+    /// Quotes a word of a suggested command, if a POSIX shell would not take it literally.
+    public static String shellWord(String word) {
+        return word.matches("[\\w./:@=,+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
 }

@@ -65,7 +65,7 @@ public final class HaPolicy {
         Waits.holds(d, hold.rule());
         Problem lacking = Problems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
         if (lacking != null) {
-            d.warn("ALARM: " + lacking.text());
+            d.warn("ALARM: " + lacking.message());
         }
         return d.step(shortened(d, sooner));
     }

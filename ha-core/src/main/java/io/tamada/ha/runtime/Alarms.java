@@ -4,6 +4,7 @@ import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Values;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.TaskView;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,11 @@ final class Alarms {
 
     private static final Pattern NUMBERS = Pattern.compile("\\b\\d+\\b");
 
+    /// The policy does not know the name of its cluster.
+    private static final Pattern CLUSTER = Pattern.compile("(tamadactl [a-z-]+) CLUSTER\\b");
+
     private final System.Logger log;
+    private final String cluster;
     private @Nullable FailedCopy failedCopy;
     private Map<AlarmCode, Instant> since = Map.of();
     private String logged = "";
@@ -51,7 +57,8 @@ final class Alarms {
     /// @param asked whether the copy was a reinitialization of existing data
     private record FailedCopy(String problem, boolean asked, long atNanos) {}
 
-    Alarms(System.Logger log) {
+    Alarms(System.Logger log, String scope) {
+        this.cluster = Matcher.quoteReplacement(Values.shellWord(scope));
         this.log = log;
     }
 
@@ -91,7 +98,9 @@ final class Alarms {
             since.put(problem.code(), began);
             alarms.add(
                     problem.code()
-                            .problem(Abridged.text(problem.message()), problem.remedy())
+                            .problem(
+                                    Abridged.text(problem.message()),
+                                    CLUSTER.matcher(problem.remedy()).replaceAll("$1 " + cluster))
                             .since(began));
         }
         String text = text(alarms);

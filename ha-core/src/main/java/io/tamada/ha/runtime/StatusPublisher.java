@@ -81,7 +81,7 @@ final class StatusPublisher {
     private volatile HaStatus status;
     private HaStatus lastEmitted;
     private @Nullable HeldLease lastLease;
-    private final Alarms alarms = new Alarms(System.getLogger("io.tamada.ha"));
+    private final Alarms alarms;
 
     StatusPublisher(
             EngineContext context,
@@ -90,6 +90,7 @@ final class StatusPublisher {
             Journal journal,
             String software) {
         this.context = context;
+        this.alarms = new Alarms(System.getLogger("io.tamada.ha"), context.scope());
         this.observer = observer;
         this.tasks = tasks;
         this.journal = journal;

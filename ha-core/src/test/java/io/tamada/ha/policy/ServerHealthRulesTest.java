@@ -205,7 +205,7 @@ class ServerHealthRulesTest {
         Step step = member.turn().holds(Rule.TASK_RUNS).last();
         assertThat(Waits.problem(member.observation(), step))
                 .asString()
-                .contains("makes no progress", "reinit --force");
+                .contains("makes no progress", "reinit CLUSTER a --force");
 
         member.without("c").turn().cancels(Rule.COPY_STALLED);
     }

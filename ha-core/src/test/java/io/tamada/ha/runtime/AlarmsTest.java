@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class AlarmsTest {
 
     private final List<String> lines = new ArrayList<>();
-    private final Alarms alarms = new Alarms(new RecordingLogger("", lines));
+    private final Alarms alarms = new Alarms(new RecordingLogger("", lines), "demo");
 
     @Test
     void a_member_without_an_alarm_logs_nothing() {

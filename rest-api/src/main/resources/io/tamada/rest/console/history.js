@@ -46,10 +46,13 @@ async function storyOf({ before, at, leader: after }, unreachable) {
 
 function cause(former, after, won, lost) {
   const gave = lost.find(e => e.rule in STEP_DOWN_LABELS);
-  if (gave?.rule === "hand_over") return { kind: "Switchover", why: `${former} handed over to ${after}, as requested.` };
+  const race = won.findLast(e => e.rule === "win_race");
+  // The former leader's journal may be lost, so the winner notes the request too.
+  if (gave ? gave.rule === "hand_over" : race?.because.includes("a switchover was requested")) {
+    return { kind: "Switchover", why: `${former ?? "The leader"} handed over to ${after}, as requested.` };
+  }
   if (gave) return { kind: STEP_DOWN_LABELS[gave.rule], why: `${former}: ${gave.decision}` };
   if (won.some(e => e.rule === "clear_won_request")) return { kind: "Failover", why: `Manual failover to ${after}.` };
-  const race = won.findLast(e => e.rule === "win_race");
   const reason = race?.because.find(line => line.startsWith(`${former} `));
   if (reason) return { kind: "Failover", why: `${reason}. ${after} had all known WAL.` };
   return { kind: won.length ? "Failover" : "Change", why: won.length ? `The lease of ${former ?? "the leader"} expired.` : "" };

@@ -123,7 +123,7 @@ class ManualPromotionTest {
         s.awaitDecision("b", Rule.FENCE_UNAUTHORIZED_PRIMARY);
         s.passTtls(2);
         assertThat(s.leaseHolder()).isNull();
-        assertThat(s.alarm("b")).contains("tamadactl failover CLUSTER --candidate b");
+        assertThat(s.alarm("b")).contains("tamadactl failover sim --candidate b");
 
         s.happens(new Fault.Failover("b"));
         s.passTtls(1);

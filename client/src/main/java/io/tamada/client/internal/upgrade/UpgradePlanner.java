@@ -100,7 +100,7 @@ final class UpgradePlanner {
             problem(
                     CLUSTER,
                     "a switchover or failover is pending",
-                    "wait for it, or run tamadactl flush");
+                    "wait for it, or run tamadactl flush switchover");
         }
         Set<String> absent = new TreeSet<>(view.status().retainSlots());
         view.members().keySet().forEach(name -> absent.remove(SlotNames.of(name)));

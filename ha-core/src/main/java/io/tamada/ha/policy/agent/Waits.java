@@ -8,6 +8,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.Values;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Observation;
@@ -101,12 +102,13 @@ public final class Waits {
                     ? ofNoLeader(step)
                     : AlarmCode.NO_MEMBER_HAS_DATA.problem(
                             "no member has data, but the DCS holds the state of an earlier cluster with this name, which prevents a bootstrap",
-                            "start a member that has the data, or, if that cluster was deleted, remove its leftover state with: tamadactl remove CLUSTER");
+                            "start a member that has the data; only if it is gone for good, remove its leftover state with: tamadactl remove CLUSTER");
         }
         if (rule == Rule.TWO_BRANCHES) {
             return AlarmCode.NO_LEADER.problem(
                     "the cluster has no leader (" + step.says() + ")",
-                    "compare their data, and name the member whose branch continues: tamadactl failover CLUSTER --candidate MEMBER");
+                    "compare their data; to continue the branch of this member, run: tamadactl failover CLUSTER --candidate "
+                            + Values.shellWord(seen.me().name().value()));
         }
         if (rule == Rule.NOT_IN_FAILSAFE) {
             return AlarmCode.NO_LEADER.problem(
@@ -166,7 +168,11 @@ public final class Waits {
             boolean copies =
                     seen.runs(PostgresTask.Clone.class)
                             || seen.runs(PostgresTask.Reinitialize.class);
-            String otherwise = copies ? ", or start over with: tamadactl reinit --force" : "";
+            String otherwise =
+                    copies
+                            ? ", or start over with: tamadactl reinit CLUSTER %s --force"
+                                    .formatted(Values.shellWord(seen.me().name().value()))
+                            : "";
             return AlarmCode.NO_PROGRESS.problem(
                     work + " makes no progress",
                     "check the logs to see what %s is waiting for%s"

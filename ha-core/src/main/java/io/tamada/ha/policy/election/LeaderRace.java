@@ -300,6 +300,10 @@ record LeaderRace(
             return question;
         }
         ElectionState.winsUnder(d, view.failover() == null ? null : view.failover().revision());
+        if (ElectionRules.dueRequest(view, d) instanceof FailoverRequest.Switchover) {
+            // The console reads this when the former leader's journal is gone.
+            d.because("a switchover was requested");
+        }
         Decision lease = Votes.forLease(d, d.storedView(), Rule.WIN_RACE);
         if (lease instanceof Decision.Coordinate) {
             LeaseState.trust(d);

@@ -11,6 +11,7 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Values;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.TaskView;
@@ -210,7 +211,7 @@ public final class Problems {
                 ? AlarmCode.DATA_DIVERGED.problem(
                         MemberStatus.DIVERGED + ": " + UNAUTHORIZED,
                         "start another member, or discard the commits that only the others have with: tamadactl failover CLUSTER --candidate "
-                                + seen.me().name())
+                                + Values.shellWord(seen.me().name().value()))
                 : diverged(seen, ": " + UNAUTHORIZED);
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.ha.policy.recovery;
 
+import io.tamada.ha.model.Values;
 import io.tamada.ha.policy.Observation;
 
 /// The advice to replace this member's data. It is given only for data that is known to be
@@ -8,7 +9,7 @@ final class Replacement {
     private Replacement() {}
 
     static String command(Observation seen) {
-        return "tamadactl reinit CLUSTER " + seen.me().name();
+        return "tamadactl reinit CLUSTER " + Values.shellWord(seen.me().name().value());
     }
 
     /// For data with WAL that the leader lacks.

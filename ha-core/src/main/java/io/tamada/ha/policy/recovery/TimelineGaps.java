@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// so the alarm lasts until an operator confirms the repair in the dynamic configuration.
 public final class TimelineGaps {
 
-    private static final AlarmCode GAP = AlarmCode.warning("timeline_gap");
-
     /// The default application names of `pg_receivewal`, `pg_receivexlog` and Barman.
     private static final Pattern RECEIVER = Pattern.compile("receive_?(wal|xlog)");
 
@@ -60,7 +58,7 @@ public final class TimelineGaps {
         Set<String> consumers = consumers(seen, view, primary.server());
         return files.isEmpty() || consumers.isEmpty()
                 ? null
-                : GAP.problem(
+                : AlarmCode.TIMELINE_GAP.problem(
                         "a timeline number was skipped: if %s keeps a WAL archive, it lacks %s, and a restore from it silently ends before timeline %s"
                                 .formatted(
                                         String.join(" or ", consumers),
