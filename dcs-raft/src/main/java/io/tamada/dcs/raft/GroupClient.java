@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// sends them to no other node than its leader, so there is at most one hop.
 final class GroupClient implements RaftRequestSender {
 
-    private static final AlarmCode NO_MAJORITY = AlarmCode.critical("dcs_no_majority");
     private static final int PAUSE_MILLIS = 25;
 
     /// A shorter timeout shows that the caller was in a hurry, not that the link is down.
@@ -172,7 +171,7 @@ final class GroupClient implements RaftRequestSender {
         if (responding == 0 || responding > nodes.size() / 2) {
             return null;
         }
-        return NO_MAJORITY.problem(
+        return AlarmCode.DCS_NO_MAJORITY.problem(
                 "the embedded DCS has no majority: %d of its %d voters do not respond (%s)"
                         .formatted(
                                 lost.size(),
@@ -180,7 +179,12 @@ final class GroupClient implements RaftRequestSender {
                                 lost.stream()
                                         .map(Address::toString)
                                         .collect(Collectors.joining(", "))),
-                "start their agents or repair the network; if those hosts are lost for good, recreate the DCS as docs/disaster-recovery.md describes");
+                "start their agents or repair the network; only if those hosts are gone for good, recreate the DCS as docs/disaster-recovery.md describes");
+    }
+
+    /// Returns the nodes that have not responded to the last request or probe.
+    List<Address> unreachable() {
+        return links.unreachable();
     }
 
     /// Sends a request to one node, without retries.
@@ -278,8 +282,9 @@ final class GroupClient implements RaftRequestSender {
 
                     @Override
                     public void failed(boolean sent, boolean timedOut, String problem) {
-                        // A connection that was lost may be replaced at once.
-                        if (timedOut ? millis >= CONCLUSIVE_MILLIS : !sent) {
+                        // A connection that was lost may be replaced at once, and a node that
+                        // forwards may be waiting for its leader.
+                        if (timedOut ? route.isDirect() && millis >= CONCLUSIVE_MILLIS : !sent) {
                             links.record(to, false);
                         } else {
                             links.probe(to);

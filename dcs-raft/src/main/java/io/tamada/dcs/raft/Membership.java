@@ -106,7 +106,7 @@ final class Membership implements AutoCloseable {
             int without = 1;
             for (Address partner : settings.partners()) {
                 Reply reply = client.askOne(partner, new RaftRequest.Census(), CENSUS_MILLIS);
-                if (reply instanceof Reply.Census(boolean hasLog)) {
+                if (reply instanceof Reply.Census(boolean hasLog, _)) {
                     if (hasLog) {
                         LOG.log(
                                 System.Logger.Level.INFO,

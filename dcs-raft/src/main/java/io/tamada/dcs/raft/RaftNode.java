@@ -31,7 +31,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
@@ -53,6 +55,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     /// Longer than a node needs to join an intact group.
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
+    private static final Duration FIRST_CHECK = Duration.ofSeconds(5);
     private static final int REQUESTS_MAX = 256;
 
     private static final int ROOM_BYTES = 4 << 20;
@@ -83,6 +86,9 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private final GroupIdentity identity;
     private final Membership membership;
     private final GroupReplacement replacement;
+    private final VoterLinks links;
+    private final ExecutorService checks =
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("raft-check").factory());
     private final HeartbeatScaler scaler;
     private final HeartbeatTiming heartbeatTiming;
     private volatile @Nullable Node node;
@@ -126,6 +132,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         listener.answer(Messages.ASK, this::asked);
         this.replacement = new GroupReplacement(this, settings, directory, network, timer);
         network.onForeignGroup(replacement::suspect);
+        this.links = new VoterLinks(this, network, time);
     }
 
     /// Locks the directory, binds the port and starts the node. Does not wait for a leader.
@@ -168,6 +175,37 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         }
         listener.start();
         membership.start();
+        repeat(new UnreachableLeader(this)::check);
+        repeat(links::check);
+    }
+
+    /// @param check returns the pause before its next run
+    private void repeat(Callable<Duration> check) {
+        var _ =
+                checks.submit(() -> {
+                    Duration pause = FIRST_CHECK;
+                    while (true) {
+                        Thread.sleep(pause);
+                        try {
+                            pause = check.call();
+                        } catch (RuntimeException e) {
+                            LOG.log(
+                                    closed
+                                            ? System.Logger.Level.DEBUG
+                                            : System.Logger.Level.WARNING,
+                                    "raft: could not check the connections",
+                                    e);
+                        }
+                    }
+                });
+    }
+
+    /// Starts a transfer. If it fails, this node remains the leader.
+    void transferLeadership(Address successor) {
+        Node here = node;
+        if (here != null) {
+            here.transferLeadershipTo(Peers.of(successor));
+        }
     }
 
     private void reportDamage() {
@@ -184,10 +222,11 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                         + "this node will copy the data from the other nodes once they have a majority without it; if they can no longer form a majority, the DCS must be recreated, see docs/disaster-recovery.md");
     }
 
-    /// Returns the alarm of a node that has waited for its group's data for some time.
+    /// Returns the alarm of a node that has waited for its group's data for some time, or else
+    /// those of its connections.
     List<Problem> problems() {
         if (votes() || (damage == null && !directory.isJoining()) || !catchUp.hasPassed()) {
-            return List.of();
+            return links.problems();
         }
         return List.of(
                 NOT_VOTING.problem(
@@ -198,7 +237,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                                                 + directory
                                                 + " cannot be used: "
                                                 + damage),
-                        "start the other voters; if their data is lost too, recreate the DCS as docs/disaster-recovery.md describes"));
+                        "start the other voters; only if their data is gone for good, recreate the DCS as docs/disaster-recovery.md describes"));
     }
 
     /// Whether the node's data is unreadable, so that it must copy the group's data before it
@@ -298,6 +337,9 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     private Reply answer(RaftRequest.Received received) throws InterruptedException {
         Reply reply = handler.answer(received.ask(), received.millis());
+        if (reply instanceof Reply.Census census) {
+            return new Reply.Census(census.hasLog(), client.unreachable());
+        }
         if (!(reply instanceof Reply.NotLeader(Address leader, boolean _))
                 || leader == null
                 || leader.equals(self)) {
@@ -429,6 +471,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
             return;
         }
         closed = true;
+        checks.shutdownNow();
         membership.close();
         ticker.stop();
         Node here = node;

@@ -145,7 +145,7 @@ sealed interface RaftRequest {
         return new Received(ask, millis, first == FORWARD);
     }
 
-    private static Address address(String text) throws IOException {
+    static Address address(String text) throws IOException {
         try {
             return Address.parse(text);
         } catch (IllegalArgumentException e) {

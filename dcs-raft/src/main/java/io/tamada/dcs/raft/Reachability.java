@@ -3,6 +3,7 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Caller;
 import io.tamada.dcs.raft.wire.Messages;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -26,6 +27,11 @@ final class Reachability {
             probe(node);
         }
         return silent;
+    }
+
+    /// Also probes them.
+    List<Address> unreachable() {
+        return unreachable.stream().filter(this::isUnreachable).toList();
     }
 
     void record(Address node, boolean responded) {

@@ -41,7 +41,12 @@ sealed interface Reply {
     /// The state of a node.
     ///
     /// @param hasLog whether the node has participated in the group
-    record Census(boolean hasLog) implements Reply {}
+    /// @param unreachable the nodes that do not respond to it
+    record Census(boolean hasLog, List<Address> unreachable) implements Reply {
+        Census(boolean hasLog) {
+            this(hasLog, List.of());
+        }
+    }
 
     /// The voters according to the responding leader.
     record Members(List<StoreServers.Server> servers) implements Reply {
@@ -93,9 +98,13 @@ sealed interface Reply {
                     out.writeByte(4);
                     out.writeLong(index);
                 }
-                case Census(boolean hasLog) -> {
+                case Census(boolean hasLog, List<Address> unreachable) -> {
                     out.writeByte(5);
                     out.writeBoolean(hasLog);
+                    // Releases up to 0.4.0 ignore these.
+                    for (Address node : unreachable) {
+                        Texts.write(out, node.toString());
+                    }
                 }
                 case Members(List<StoreServers.Server> servers) -> {
                     out.writeByte(8);
@@ -138,7 +147,7 @@ sealed interface Reply {
             case 2 -> entries(in);
             case 3 -> changes(in);
             case 4 -> new Joined(in.readLong());
-            case 5 -> new Census(in.readBoolean());
+            case 5 -> census(in);
             case 6 -> notLeader(Texts.read(in), in.read() == 1);
             case 7 -> new Failed(Texts.read(in));
             case 8 -> members(in);
@@ -172,11 +181,16 @@ sealed interface Reply {
         return new Members(servers);
     }
 
-    private static Reply notLeader(String leader, boolean forwards) throws IOException {
-        try {
-            return new NotLeader(leader.isEmpty() ? null : Address.parse(leader), forwards);
-        } catch (IllegalArgumentException e) {
-            throw new IOException(e);
+    private static Reply census(DataInputStream in) throws IOException {
+        boolean hasLog = in.readBoolean();
+        List<Address> unreachable = new ArrayList<>();
+        while (in.available() > 0) {
+            unreachable.add(RaftRequest.address(Texts.read(in)));
         }
+        return new Census(hasLog, List.copyOf(unreachable));
+    }
+
+    private static Reply notLeader(String leader, boolean forwards) throws IOException {
+        return new NotLeader(leader.isEmpty() ? null : RaftRequest.address(leader), forwards);
     }
 }

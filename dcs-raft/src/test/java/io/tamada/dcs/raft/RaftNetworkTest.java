@@ -8,6 +8,7 @@ import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.testkit.Eventually;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -120,6 +121,56 @@ class RaftNetworkTest {
             int leader = group.leader();
             group.stop(leader);
             group.write((leader + 1) % 3, "c");
+        }
+    }
+
+    @Test
+    void aLeaderThatNobodyCanConnectToHandsOver() throws Exception {
+        try (RaftGroup group = RaftGroup.withElectionTimeout(6, folder)) {
+            group.network(group.leader()).cut(_ -> true, false);
+
+            for (int member = 0; member < 3; member++) {
+                group.write(member, "a");
+                assertThat(group.store(member).range(in(30))).isInstanceOf(Range.Seen.class);
+            }
+        }
+    }
+
+    @Test
+    void itStaysIfTheOthersAreNoMajority() throws Exception {
+        try (RaftGroup group = RaftGroup.withElectionTimeout(6, folder)) {
+            int leader = group.leader();
+            group.stop((leader + 1) % 3);
+            group.network(leader).cut(_ -> true, false);
+
+            Eventually.holdsFor(
+                    "it leads, though the other is not served",
+                    Duration.ofSeconds(12),
+                    () ->
+                            group.store((leader + 2) % 3).range(in(1)) instanceof Range.Unknown
+                                    && group.address(leader)
+                                            .equals(group.node(leader).handler().leader()));
+        }
+    }
+
+    @Test
+    void aBrokenLinkBetweenFollowersIsReportedBeforeAnElectionNeedsIt() throws Exception {
+        try (RaftGroup group = RaftGroup.withElectionTimeout(6, folder)) {
+            int from = (group.leader() + 1) % 3;
+            int to = (from + 1) % 3;
+            group.block(from, to);
+
+            Eventually.await(
+                    "the alarm",
+                    () ->
+                            group.node(from)
+                                    .problems()
+                                    .toString()
+                                    .contains("cannot connect to DCS voter " + group.address(to)));
+            group.stop(to);
+            Eventually.await(
+                    "a voter that is down is left to the verdict",
+                    () -> group.node(from).problems().isEmpty());
         }
     }
 }

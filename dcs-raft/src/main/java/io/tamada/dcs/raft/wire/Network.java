@@ -72,6 +72,17 @@ public final class Network {
         }
     }
 
+    /// Opens a new connection and closes it.
+    ///
+    /// @return why that has failed; null on success
+    public @Nullable String tryConnection(Address node) {
+        try (Link _ = connect(node, HANDSHAKE_MILLIS)) {
+            return null;
+        } catch (IOException e) {
+            return Rejections.reason(e);
+        }
+    }
+
     /// Connects and authenticates.
     Link connect(Address to, int timeoutMillis) throws IOException {
         if (!reachable.test(to)) {

@@ -1,0 +1,69 @@
+package io.tamada.dcs.raft;
+
+import io.tamada.dcs.raft.wire.Address;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a leader hand over if the other voters cannot connect to it.
+///
+/// Its heartbeats use the connections that it has opened, so behind a firewall it stays the leader,
+/// and nobody else is served. It hands over only to a voter that reaches a majority, because a
+/// failed transfer would interrupt its own member too.
+final class UnreachableLeader {
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    private static final System.Logger LOG = System.getLogger(UnreachableLeader.class.getName());
+    private static final int TIMEOUT_MILLIS = 1_000;
+
+    private final RaftNode node;
+
+    /// A voter probes again when it is asked, so only a repeated report is current.
+    private boolean suspected;
+
+    UnreachableLeader(RaftNode node) {
+        this.node = node;
+    }
+
+    /// @return the pause before the next check
+    Duration check() throws InterruptedException {
+        Address successor = node.self().equals(node.handler().leader()) ? successor() : null;
+        if (successor != null && suspected) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "raft: the other voters cannot connect to {0}: transferring leadership to {1}",
+                    node.self(),
+                    successor);
+            node.transferLeadership(successor);
+        }
+        suspected = successor != null && !suspected;
+        return INTERVAL;
+    }
+
+    /// Returns null if a voter reaches this node, and so can forward the requests of the others.
+    private @Nullable Address successor() throws InterruptedException {
+        List<Address> voters = node.voters().orElse(List.of());
+        Map<Address, List<Address>> unreachableFrom = new LinkedHashMap<>();
+        for (Address voter : voters) {
+            if (!voter.equals(node.self())
+                    && node.client().askOne(voter, new RaftRequest.Census(), TIMEOUT_MILLIS)
+                            instanceof Reply.Census census) {
+                if (!census.unreachable().contains(node.self())) {
+                    return null;
+                }
+                unreachableFrom.put(voter, census.unreachable());
+            }
+        }
+        return unreachableFrom.entrySet().stream()
+                .filter(voter ->
+                        unreachableFrom.keySet().stream()
+                                        .filter(other -> !voter.getValue().contains(other))
+                                        .count()
+                                > voters.size() / 2)
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(null);
+    }
+}

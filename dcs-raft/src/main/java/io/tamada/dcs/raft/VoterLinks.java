@@ -1,0 +1,77 @@
+package io.tamada.dcs.raft;
+
+import io.tamada.dcs.raft.wire.Address;
+import io.tamada.dcs.raft.wire.Network;
+import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Tries a new connection to every other voter. Followers otherwise first connect to each other
+/// when their leader is lost.
+final class VoterLinks {
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
+    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final RaftNode node;
+    private final Network network;
+    private final TimeSource time;
+    private Set<String> suspects = Set.of();
+    private volatile List<Problem> problems = List.of();
+
+    VoterLinks(RaftNode node, Network network, TimeSource time) {
+        this.node = node;
+        this.network = network;
+        this.time = time;
+    }
+
+    List<Problem> problems() {
+        return problems;
+    }
+
+    /// Reports a voter that has failed twice while the leader hears it. The verdict knows of one
+    /// that is down.
+    ///
+    /// @return the pause before the next check
+    Duration check() throws InterruptedException {
+        Map<String, String> failed = new TreeMap<>();
+        for (Address voter : node.voters().orElse(List.of())) {
+            String error = voter.equals(node.self()) ? null : network.tryConnection(voter);
+            if (error != null) {
+                failed.put(voter.toString(), error);
+            }
+        }
+        Duration pause = failed.isEmpty() ? INTERVAL : RETRY;
+        if (!failed.isEmpty()) {
+            failed.keySet().retainAll(heard());
+        }
+        problems =
+                failed.entrySet().stream()
+                        .filter(voter -> suspects.contains(voter.getKey()))
+                        .map(voter ->
+                                AlarmCode.DCS_VOTER_UNREACHABLE.problem(
+                                        "this member cannot connect to DCS voter %s, although that voter is up: %s"
+                                                .formatted(voter.getKey(), voter.getValue()),
+                                        "check the firewalls and the raft section of both hosts; until then the DCS may be unable to elect a new leader"))
+                        .toList();
+        suspects = failed.keySet();
+        return pause;
+    }
+
+    private List<String> heard() throws InterruptedException {
+        return new RaftServers(node.client()).list(Deadline.after(time, TIMEOUT))
+                        instanceof StoreServers.Listing.Seen(var servers)
+                ? servers.stream()
+                        .filter(StoreServers.Server::heard)
+                        .map(StoreServers.Server::address)
+                        .toList()
+                : List.of();
+    }
+}
