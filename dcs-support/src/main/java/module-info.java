@@ -6,6 +6,8 @@ module io.tamada.dcs {
     requires static org.jspecify;
     requires transitive io.tamada.ha;
     requires com.google.gson;
+    // Only for the modules that log in to PostgreSQL.
+    requires static java.sql;
     requires transitive java.net.http;
 
     exports io.tamada.dcs;
@@ -13,5 +15,10 @@ module io.tamada.dcs {
     exports io.tamada.dcs.tls;
     exports io.tamada.dcs.peer to
             io.tamada.client,
+            io.tamada.node,
+            io.tamada.pg,
             io.tamada.rest;
+    exports io.tamada.dcs.zone to
+            io.tamada.client,
+            io.tamada.pg;
 }

@@ -15,6 +15,8 @@ module io.tamada.pg {
     exports io.tamada.pg.guard;
     exports io.tamada.pg.hba to
             io.tamada.node;
+    exports io.tamada.pg.login to
+            io.tamada.node;
     exports io.tamada.pg.upgrade to
             io.tamada.node;
     // The simulator runs their pure verdicts.

@@ -119,6 +119,7 @@ class ArchitectureTest {
                     "settings",
                     "storage",
                     "server",
+                    "login",
                     "wal",
                     "timeline",
                     "archive",

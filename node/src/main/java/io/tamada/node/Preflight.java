@@ -5,7 +5,8 @@ import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Errors;
-import io.tamada.ha.settings.PostgresKeys;
+import io.tamada.node.doctor.Doctor;
+import io.tamada.node.doctor.Programs;
 import io.tamada.node.pooler.PoolerSettings;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
@@ -18,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,16 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// Only what would certainly fail later is fatal. Each finding includes a fix.
 final class Preflight {
 
-    private static final List<String> PROGRAMS =
-            List.of("postgres", "pg_ctl", "initdb", "pg_controldata", "pg_basebackup");
-
-    /// The other executables are needed only to create or repair a data directory.
-    private static final List<String> ESSENTIAL = List.of("postgres", "pg_ctl", "pg_controldata");
-
     private static final Duration PROGRAM_TIMEOUT = Duration.ofSeconds(5);
 
     private final LocalConfiguration configuration;
-    private final String searchPath;
+    private final Programs programs;
     private final List<Finding> findings = new ArrayList<>();
 
     /// Creates the checks for a configuration.
@@ -46,15 +40,14 @@ final class Preflight {
     /// @param environment the process environment
     Preflight(LocalConfiguration configuration, Map<String, String> environment) {
         this.configuration = configuration;
-        this.searchPath = environment.getOrDefault("PATH", "");
+        this.programs = new Programs(configuration, environment);
     }
 
     /// Runs all checks except those of the ports and the operating system user.
     List<Finding> files() {
         parts();
         int first = findings.size();
-        dataDirectory();
-        programs();
+        findings.addAll(Doctor.beforeStart(configuration, dataDir(), programs));
         socketDirectories();
         if (findings.size() > first && ServerRecord.isRunning(dataDir())) {
             // These prevent only its next start. Meanwhile the running server needs an agent.
@@ -123,95 +116,9 @@ final class Preflight {
         }
     }
 
-    private void dataDirectory() {
-        Path directory = dataDir();
-        if (Files.exists(directory)) {
-            if (!Files.isDirectory(directory)) {
-                refuse(
-                        "'" + directory + "' is a file; specify a directory",
-                        "postgresql",
-                        "data_dir");
-            } else if (!mayUse(directory)) {
-                refuse(
-                        "'"
-                                + directory
-                                + "' is not readable and writable by "
-                                + user()
-                                + "; change its owner, or start the agent as its owner",
-                        "postgresql",
-                        "data_dir");
-            }
-            return;
-        }
-        Path parent = directory.getParent();
-        while (parent != null && !Files.exists(parent)) {
-            parent = parent.getParent();
-        }
-        if (parent != null && !(Files.isDirectory(parent) && mayUse(parent))) {
-            refuse(
-                    "'"
-                            + directory
-                            + "' cannot be created by "
-                            + user()
-                            + " in '"
-                            + parent
-                            + "'; create it with that user as its owner, or choose another path",
-                    "postgresql",
-                    "data_dir");
-        }
-    }
-
-    private static boolean mayUse(Path directory) {
-        return Files.isReadable(directory)
-                && Files.isWritable(directory)
-                && Files.isExecutable(directory);
-    }
-
-    private void programs() {
-        List<String> needed = new ArrayList<>(PROGRAMS);
-        if (configuration.flag(
-                PostgresKeys.USE_PG_REWIND.defaultValue(), PostgresKeys.USE_PG_REWIND.path())) {
-            needed.add("pg_rewind");
-        }
-        String directory = text("postgresql", "bin_dir");
-        List<String> absent =
-                needed.stream().filter(program -> !found(nameOf(program), directory)).toList();
-        if (absent.isEmpty()) {
-            return;
-        }
-        String where = directory == null || directory.isBlank() ? "PATH" : "'" + directory + "'";
-        report(
-                absent.stream().anyMatch(ESSENTIAL::contains),
-                "the PostgreSQL executables "
-                        + String.join(", ", absent.stream().map(this::nameOf).toList())
-                        + " were not found in "
-                        + where
-                        + "; install PostgreSQL, or set bin_dir to the directory that contains them (Debian: /usr/lib/postgresql/VERSION/bin)",
-                "postgresql",
-                "bin_dir");
-    }
-
     /// Returns the `postgres` executable that the next start would run.
     Optional<Path> serverProgram() {
-        return find(nameOf("postgres"), text("postgresql", "bin_dir"));
-    }
-
-    private String nameOf(String program) {
-        String renamed = text("postgresql", "bin_name", program);
-        return renamed == null ? program : renamed;
-    }
-
-    private boolean found(String program, @Nullable String directory) {
-        return find(program, directory).isPresent();
-    }
-
-    private Optional<Path> find(String program, @Nullable String directory) {
-        String where = directory == null || directory.isBlank() ? searchPath : directory;
-        return Arrays.stream(where.split(":"))
-                .filter(each -> !each.isBlank())
-                .map(each -> Path.of(each).resolve(program))
-                .filter(Files::isExecutable)
-                .findFirst();
+        return Optional.ofNullable(programs.find("postgres"));
     }
 
     /// A new server exits immediately if it cannot create its socket. An existing server may set

@@ -93,4 +93,21 @@ class ClientCertificateTest extends ServerFixture {
         Path stranger = Certificates.authority(folder.resolve("other")).ca();
         assertThatThrownBy(() -> logIn("ec", stranger, ec.key())).hasMessageContaining("SSL error");
     }
+
+    /// The server hangs up while the client still writes, so the error depends on timing.
+    @Test
+    void anExpiredCertificateIsNeverTakenForAHungServer() throws Exception {
+        Certificates authority = start();
+        Path key = authority.signExpired("ec").key();
+
+        for (int i = 0; i < 50; i++) {
+            assertThatThrownBy(() -> logIn("ec", authority.ca(), key))
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            e -> {
+                                assertThat(Sql.isUnanswered(e)).as("%s", e).isFalse();
+                                assertThat(Sql.problem(e)).contains("rejects our certificate");
+                            });
+        }
+    }
 }

@@ -15,8 +15,8 @@ import java.net.SocketException;
 /// client is still writing. After a failed write the JDK closes the socket without reading the
 /// alert, and reports only a broken pipe.
 ///
-/// Only for protocols that read a response after each request. It delegates what the TLS layer and
-/// an HTTP client use; set other options on the plain socket.
+/// Only for protocols that read a response after each request. It delegates what the TLS layer, an
+/// HTTP client and the JDBC driver use; set other options on the plain socket.
 final class AlertPreservingSocket extends Socket {
 
     private final Socket plain;
@@ -127,5 +127,15 @@ final class AlertPreservingSocket extends Socket {
     @Override
     public int getSoLinger() throws SocketException {
         return plain.getSoLinger();
+    }
+
+    @Override
+    public void setTcpNoDelay(boolean on) throws SocketException {
+        plain.setTcpNoDelay(on);
+    }
+
+    @Override
+    public int getSendBufferSize() throws SocketException {
+        return plain.getSendBufferSize();
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.dcs.tls;
 
 import io.tamada.ha.model.Errors;
+import java.net.Socket;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.List;
@@ -17,6 +18,12 @@ public final class TlsFailures {
     private static final int MAX_CAUSES = 16;
 
     private TlsFailures() {}
+
+    /// Wraps the connection below a TLS client, so that a rejected client certificate is reported
+    /// as such, and not as a broken pipe. Only for protocols that read after each request.
+    public static Socket keepingAlerts(Socket plain) {
+        return new AlertPreservingSocket(plain);
+    }
 
     /// Describes the failure if it or one of its causes is a TLS failure.
     public static Optional<String> describe(@Nullable Throwable failure) {

@@ -3,6 +3,7 @@ package io.tamada.node.doctor;
 import io.tamada.configuration.HostPort;
 import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.hba.HbaRules;
+import io.tamada.pg.process.LibpqDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,6 +163,7 @@ final class AccessCheck implements Check {
                     case ADMITTED -> null;
                     case PASSWORD ->
                             context.text("postgresql", "authentication", role, "password") == null
+                                            && !LibpqDefaults.mayHavePassword(user)
                                     ? "requires a password for "
                                             + caller
                                             + aim

@@ -2,6 +2,7 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.Finding.Severity;
+import io.tamada.ha.model.Alarm;
 import java.util.List;
 
 /// Adds a reason and a fix to the findings of the validation and the preflight checks.
@@ -23,8 +24,8 @@ final class ConfigurationCheck implements Check {
         int cut = text.indexOf("; ", finding.place().toString().length());
         return new Diagnosis(
                 finding.severity() == Severity.NOTICE
-                        ? Diagnosis.Severity.WARNING
-                        : Diagnosis.Severity.PROBLEM,
+                        ? Alarm.Severity.WARNING
+                        : Alarm.Severity.CRITICAL,
                 NAME,
                 cut < 0 ? text : text.substring(0, cut),
                 why(finding),

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ final class DataDirectoryCheck implements Check {
     public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
         List<Diagnosis> found = new ArrayList<>();
         Path data = context.dataDir();
+        if (unusable(data).isPresent()) {
+            // It is among the findings, and explains whatever else would fail.
+            return found;
+        }
         if (context.hasData()) {
             access(context, data, found);
             structure(context, data, found);
@@ -40,6 +45,32 @@ final class DataDirectoryCheck implements Check {
         bootstrap(context, found);
         customConf(context, found);
         return found;
+    }
+
+    /// Returns why this user can neither use nor create the directory, with the remedy.
+    static Optional<String> unusable(Path directory) {
+        String user = "user '" + System.getProperty("user.name", "?") + "'";
+        Path nearest = directory;
+        while (nearest != null && !Files.exists(nearest)) {
+            nearest = nearest.getParent();
+        }
+        if (nearest == null
+                || (Files.isDirectory(nearest)
+                        && Files.isReadable(nearest)
+                        && Files.isWritable(nearest)
+                        && Files.isExecutable(nearest))) {
+            return Optional.empty();
+        }
+        if (!nearest.equals(directory)) {
+            return Optional.of(
+                    "'%s' cannot be created by %s in '%s'; create it with that user as its owner, or choose another path"
+                            .formatted(directory, user, nearest));
+        }
+        return Optional.of(
+                Files.isDirectory(directory)
+                        ? "'%s' is not readable and writable by %s; change its owner, or start the agent as its owner"
+                                .formatted(directory, user)
+                        : "'%s' is a file; specify a directory".formatted(directory));
     }
 
     private static void access(DiagnosticContext context, Path data, List<Diagnosis> found) {

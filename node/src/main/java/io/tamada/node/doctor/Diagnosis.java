@@ -1,27 +1,21 @@
 package io.tamada.node.doctor;
 
+import io.tamada.ha.model.Alarm.Severity;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A finding of `tamada doctor`.
 ///
+/// @param severity critical if the member will not start, or will not work correctly
 /// @param check the name of the check, for example `store`
 /// @param what the finding, with its location or value
 /// @param why the consequence
 /// @param remedy the fix
 public record Diagnosis(Severity severity, String check, String what, String why, String remedy) {
 
-    /// The severity of a finding.
-    public enum Severity {
-        /// The member will not start, or will not work correctly.
-        PROBLEM,
-        /// The member works, but is less safe or useful than it could be.
-        WARNING
-    }
-
     static Diagnosis problem(String check, String what, String why, String remedy) {
-        return new Diagnosis(Severity.PROBLEM, check, what, why, remedy);
+        return new Diagnosis(Severity.CRITICAL, check, what, why, remedy);
     }
 
     static Diagnosis warning(String check, String what, String why, String remedy) {
@@ -29,7 +23,7 @@ public record Diagnosis(Severity severity, String check, String what, String why
     }
 
     public boolean isProblem() {
-        return severity == Severity.PROBLEM;
+        return severity == Severity.CRITICAL;
     }
 
     /// Returns the finding as three lines of text.

@@ -6,12 +6,15 @@ import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Values;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.settings.Key;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.PostgresSettings;
+import io.tamada.pg.login.Logins;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,6 +57,15 @@ public record DiagnosticContext(
     ConfigDocument postgresql() {
         return PostgresSettings.merge(
                 dynamic().section("postgresql"), local.document().section("postgresql"));
+    }
+
+    /// @throws SQLException if the settings allow no login
+    Logins logins() throws SQLException {
+        try {
+            return new Logins(local.scope(), local.name(), postgresql());
+        } catch (IllegalArgumentException e) {
+            throw new SQLException(Errors.text(e), e);
+        }
     }
 
     /// Returns the value at a path of the local configuration, or null.

@@ -1,10 +1,13 @@
 package io.tamada.node.doctor;
 
+import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.ReadResult;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Runs read-only checks of the host and the configuration before anything is started.
 public final class Doctor {
@@ -25,6 +28,22 @@ public final class Doctor {
                     new ResourceCheck());
 
     private Doctor() {}
+
+    /// Runs the checks of the data directory and the executables that can prevent a start. They
+    /// need neither the DCS nor a server.
+    public static List<Finding> beforeStart(
+            LocalConfiguration local, Path dataDir, Programs programs) {
+        return Stream.concat(
+                        DataDirectoryCheck.unusable(dataDir).stream()
+                                .map(text ->
+                                        new Finding(
+                                                Finding.Severity.REFUSED,
+                                                local.placeOf("postgresql", "data_dir"),
+                                                "postgresql.data_dir",
+                                                text)),
+                        ProgramsCheck.absent(local, programs).stream())
+                .toList();
+    }
 
     /// Reads the DCS, then runs all other checks.
     ///
@@ -48,7 +67,7 @@ public final class Doctor {
         // Problems first, then in the order of the checks.
         return found.stream()
                 .distinct()
-                .sorted(java.util.Comparator.comparing(Diagnosis::severity))
+                .sorted(java.util.Comparator.comparing(Diagnosis::severity).reversed())
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.node.doctor;
 
+import io.tamada.dcs.peer.ClockSkew;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
@@ -19,9 +20,6 @@ final class MembersCheck implements Check {
 
     private static final String NAME = "members";
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-
-    /// Members report their time in whole seconds.
-    private static final Duration OFFSET_MAX = Duration.ofSeconds(2);
 
     @Override
     public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
@@ -79,11 +77,12 @@ final class MembersCheck implements Check {
                                     "members that cannot reach each other cannot compare WAL positions, which can prevent a failover",
                                     "check that its agent is running and reachable from this host (firewall, TLS)"));
             case PeerClock.Shows(Instant at) -> {
+                // Members report their time in whole seconds.
                 Instant latest = at.plusSeconds(1);
                 Duration ahead = Duration.between(after, at);
                 Duration behind = Duration.between(latest, before);
                 Duration offset = ahead.compareTo(behind) > 0 ? ahead : behind;
-                if (offset.compareTo(OFFSET_MAX) > 0) {
+                if (offset.compareTo(ClockSkew.LIMIT) > 0) {
                     found.add(
                             Diagnosis.warning(
                                     "clock",

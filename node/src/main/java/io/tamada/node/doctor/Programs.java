@@ -1,44 +1,57 @@
 package io.tamada.node.doctor;
 
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Locates and runs the configured PostgreSQL executables.
-final class Programs {
+public final class Programs {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d+)(?:\\.(\\d+))?");
 
-    private final DiagnosticContext context;
+    private final ConfigDocument local;
+    private final String searchPath;
 
     Programs(DiagnosticContext context) {
-        this.context = context;
+        this(context.local(), context.environment());
+    }
+
+    /// @param environment the process environment
+    public Programs(LocalConfiguration local, Map<String, String> environment) {
+        this.local = local.document();
+        this.searchPath = environment.getOrDefault("PATH", "");
+    }
+
+    String nameOf(String program) {
+        return Objects.toString(local.at("postgresql", "bin_name", program), program);
+    }
+
+    /// Returns `bin_dir`; blank if the `PATH` is searched.
+    String directory() {
+        return Objects.toString(local.at("postgresql", "bin_dir"), "");
     }
 
     /// Returns the path of an executable, or null if it is not found.
-    @Nullable Path find(String program) {
-        String renamed = context.text("postgresql", "bin_name", program);
-        String name = renamed == null ? program : renamed;
-        String directory = context.text("postgresql", "bin_dir");
-        String where =
-                directory == null || directory.isBlank()
-                        ? context.environment().getOrDefault("PATH", "")
-                        : directory;
-        for (String each : where.split(":", -1)) {
-            if (!each.isBlank() && Files.isExecutable(Path.of(each, name))) {
-                return Path.of(each, name);
-            }
-        }
-        return null;
+    public @Nullable Path find(String program) {
+        return Arrays.stream((directory().isBlank() ? searchPath : directory()).split(":"))
+                .filter(each -> !each.isBlank())
+                .map(each -> Path.of(each).resolve(nameOf(program)))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElse(null);
     }
 
     /// Returns the major version of an executable; empty if it cannot be run or prints no version.

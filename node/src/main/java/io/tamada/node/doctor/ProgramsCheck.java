@@ -1,5 +1,7 @@
 package io.tamada.node.doctor;
 
+import io.tamada.configuration.Finding;
+import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.settings.PostgresKeys;
 import java.nio.file.Files;
@@ -7,7 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the PostgreSQL executables and the commands in the configuration.
@@ -16,12 +20,51 @@ final class ProgramsCheck implements Check {
     private static final String NAME = "programs";
     private static final int OLDEST = 12;
 
+    /// The other executables are needed only to create or repair a data directory.
+    private static final List<String> ESSENTIAL = List.of("postgres", "pg_ctl", "pg_controldata");
+
     @Override
     public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
         List<Diagnosis> found = new ArrayList<>();
         versions(context, found);
         commands(context, found);
         return found;
+    }
+
+    static Optional<Finding> absent(LocalConfiguration local, Programs programs) {
+        List<String> absent =
+                Stream.of(
+                                "postgres",
+                                "pg_ctl",
+                                "initdb",
+                                "pg_controldata",
+                                "pg_basebackup",
+                                "pg_rewind")
+                        .filter(program ->
+                                !program.equals("pg_rewind")
+                                        || local.flag(
+                                                PostgresKeys.USE_PG_REWIND.defaultValue(),
+                                                PostgresKeys.USE_PG_REWIND.path()))
+                        .filter(program -> programs.find(program) == null)
+                        .toList();
+        if (absent.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Finding(
+                        absent.stream().anyMatch(ESSENTIAL::contains)
+                                ? Finding.Severity.REFUSED
+                                : Finding.Severity.INVALID,
+                        local.placeOf("postgresql", "bin_dir"),
+                        "postgresql.bin_dir",
+                        "the PostgreSQL executables %s were not found in %s; install PostgreSQL, or set bin_dir to the directory that contains them (Debian: /usr/lib/postgresql/VERSION/bin)"
+                                .formatted(
+                                        String.join(
+                                                ", ",
+                                                absent.stream().map(programs::nameOf).toList()),
+                                        programs.directory().isBlank()
+                                                ? "PATH"
+                                                : "'" + programs.directory() + "'")));
     }
 
     private static void versions(DiagnosticContext context, List<Diagnosis> found)

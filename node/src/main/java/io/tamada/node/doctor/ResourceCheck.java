@@ -87,7 +87,7 @@ final class ResourceCheck implements Check {
         if (server == null) {
             return null;
         }
-        try (Connection connection = server.connect(context, "superuser");
+        try (Connection connection = server.connect(context);
                 Statement statement = connection.createStatement();
                 ResultSet row =
                         statement.executeQuery(

@@ -1,10 +1,10 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Values;
 import io.tamada.ha.settings.PostgresKeys;
+import io.tamada.pg.login.Logins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -85,7 +85,7 @@ final class ServerCheck implements Check {
 
     private static void superuser(DiagnosticContext context, Server own, List<Diagnosis> found) {
         Server local = forSuperuser(context, own);
-        try (Connection connection = local.connect(context, "superuser");
+        try (Connection connection = local.connect(context);
                 Statement statement = connection.createStatement()) {
             if (!"on".equals(one(statement, "SHOW is_superuser"))) {
                 found.add(
@@ -102,17 +102,40 @@ final class ServerCheck implements Check {
             rewindable(context, statement, found);
         } catch (SQLException e) {
             found.add(
-                    refused(
-                            "PostgreSQL at " + local,
-                            context.user("superuser"),
-                            e,
-                            "the agent cannot monitor or manage its server"));
+                    onlyLibpqConnects(context, local, e)
+                            ? unsupported(local, e)
+                            : refused(
+                                    "PostgreSQL at " + local,
+                                    context.user("superuser"),
+                                    e,
+                                    "the agent cannot monitor or manage its server"));
         }
+    }
+
+    private static boolean onlyLibpqConnects(
+            DiagnosticContext context, Server server, SQLException e) {
+        try {
+            return !Logins.isTimeout(e)
+                    && context.logins().libpqAdmitsSuperuser(server.host(), server.port());
+        } catch (SQLException _) {
+            return false;
+        }
+    }
+
+    private static Diagnosis unsupported(Server server, SQLException e) {
+        return Diagnosis.problem(
+                NAME,
+                "psql can log in to PostgreSQL at "
+                        + server
+                        + ", but the agent's JDBC driver cannot: "
+                        + Logins.text(e),
+                "the agent cannot monitor or manage its server, although Patroni can",
+                "set postgresql.use_unix_socket with a local peer entry in pg_hba, or put a password or a PEM key into postgresql.authentication.superuser");
     }
 
     private static Diagnosis refused(String server, String user, SQLException e, String why) {
         String state = String.valueOf(e.getSQLState());
-        String message = Errors.text(e).replaceAll("\\s+", " ").strip();
+        String message = Logins.text(e);
         return Diagnosis.problem(
                 NAME,
                 "cannot connect to " + server + " as user " + user + ": " + message,
@@ -122,7 +145,7 @@ final class ServerCheck implements Check {
                             "correct the password in the configuration, or in PostgreSQL (ALTER ROLE "
                                     + user
                                     + " PASSWORD ...)";
-                    case "28000" ->
+                    case "28000", "08004" ->
                             "add an entry to pg_hba.conf (postgresql.pg_hba in the configuration), or grant LOGIN to the role";
                     case "53300" -> "increase max_connections or max_wal_senders on that server";
                     default -> "check that the server is running and reachable from this host";
@@ -162,10 +185,8 @@ final class ServerCheck implements Check {
 
     private static void stream(
             DiagnosticContext context, Server server, String name, List<Diagnosis> found) {
-        try (Connection connection = server.replicate(context);
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM")) {
-            row.next();
+        try {
+            server.replicate(context);
         } catch (SQLException e) {
             found.add(
                     refused(

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Repeats the verdict of this member's running agent, so that the host is never called free of
 /// problems in a cluster that is not healthy.
@@ -24,8 +25,7 @@ final class VerdictCheck implements Check {
     public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
         ConfigDocument verdict = verdict(context);
         if (!(verdict.at("reasons") instanceof List<?> reasons)
-                || reasons.isEmpty()
-                || !(reasons.getFirst() instanceof Map<?, ?> first)) {
+                || !(firstCause(reasons) instanceof Map<?, ?> first)) {
             return List.of();
         }
 
@@ -36,6 +36,14 @@ final class VerdictCheck implements Check {
                         "the cluster is " + verdict.at("state"),
                         about + ": " + first.get("message"),
                         "run tamadactl doctor for all reasons"));
+    }
+
+    private static @Nullable Object firstCause(List<?> reasons) {
+        return reasons.stream()
+                .filter(reason ->
+                        reason instanceof Map<?, ?> fields && !fields.containsKey("cause"))
+                .findFirst()
+                .orElse(null);
     }
 
     /// Returns an empty document if the agent does not run; other checks report why.

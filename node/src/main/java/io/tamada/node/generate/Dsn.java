@@ -1,6 +1,5 @@
 package io.tamada.node.generate;
 
-import io.tamada.pg.process.PemSocketFactory;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -193,7 +192,7 @@ record Dsn(Map<String, String> settings) {
             properties.setProperty(limit, TIMEOUT_SECONDS);
         }
         properties.setProperty("ApplicationName", "tamada");
-        PemSocketFactory.useFor(properties);
+
         return properties;
     }
 

@@ -1,11 +1,11 @@
 package io.tamada.node.generate;
 
 import io.tamada.ha.model.SharedParameter;
+import io.tamada.pg.process.DriverLogin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -52,8 +52,7 @@ record RunningServer(
     ///
     /// @throws SQLException if the connection or a query fails
     static RunningServer ask(Dsn dsn) throws SQLException {
-        try (Connection connection =
-                        DriverManager.getConnection(dsn.driverUrl(), dsn.driverProperties());
+        try (Connection connection = DriverLogin.connect(dsn.driverUrl(), dsn.driverProperties());
                 Statement statement = connection.createStatement()) {
             if (!"on".equals(one(statement, "SHOW is_superuser"))) {
                 throw new SQLException(
@@ -73,6 +72,8 @@ record RunningServer(
         }
     }
 
+    /// The driver, the role and the database override some parameters for this session. The
+    /// server's values of those come from its files.
     private static Map<String, String> parameters(Statement statement) throws SQLException {
         List<String> always = new ArrayList<>(SHARED);
         always.addAll(DEDICATED);
@@ -84,6 +85,9 @@ record RunningServer(
                         AND source IN ('configuration file', 'command line', 'environment variable')
                         AND name !~ '^(recovery_target|primary_conninfo$|primary_slot_name$|promote_trigger_file$)')
                     OR name IN ('%s')
+                UNION ALL
+                SELECT s.name, f.setting FROM pg_settings s JOIN pg_file_settings f ON lower(f.name) = lower(s.name)
+                 WHERE f.applied AND s.source IN ('client', 'session', 'global', 'database', 'user', 'database user')
                 """
                         .formatted(String.join("','", always));
         Map<String, String> found = new TreeMap<>();

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// Otherwise the archive may be down, may have begun later, or may have expired the file.
 public final class ArchiveCheck {
 
-    private static final AlarmCode FOREIGN = AlarmCode.warning("foreign_timeline");
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
@@ -171,7 +170,7 @@ public final class ArchiveCheck {
         }
 
         private Problem foreign(String history) {
-            return FOREIGN.problem(
+            return AlarmCode.FOREIGN_TIMELINE.problem(
                     "the archive has "
                             + history
                             + " of a server that was promoted outside the cluster, so a restore to the latest timeline fails or follows that server",
@@ -180,7 +179,7 @@ public final class ArchiveCheck {
         }
 
         private Problem hole(String missing) {
-            return Delivery.LOST.problem(
+            return AlarmCode.ARCHIVE_INCOMPLETE.problem(
                     "the archive lacks "
                             + missing
                             + " from before a change of roles, so a restore of an earlier backup silently ends before it",

@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 public final class Delivery implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Delivery.class.getName());
-    private static final AlarmCode WAITING = AlarmCode.warning("wal_not_archived");
-    static final AlarmCode LOST = AlarmCode.warning("archive_incomplete");
 
     private static final Duration RETRY = Duration.ofSeconds(3);
 
@@ -112,7 +110,7 @@ public final class Delivery implements AutoCloseable {
         } catch (IOException e) {
             publish(
                     List.of(
-                            WAITING.problem(
+                            AlarmCode.WAL_NOT_ARCHIVED.problem(
                                     "could not process the WAL that waits for the archive: "
                                             + Errors.text(e),
                                     "check the disk and the permissions")),
@@ -233,7 +231,7 @@ public final class Delivery implements AutoCloseable {
         List<String> lost = backlog.lost();
         if (!lost.isEmpty()) {
             found.add(
-                    LOST.problem(
+                    AlarmCode.ARCHIVE_INCOMPLETE.problem(
                             "WAL was removed before it was archived, so earlier backups cannot be restored past "
                                     + lost.getFirst(),
                             "take a new base backup, then delete " + backlog.file()));
@@ -246,7 +244,7 @@ public final class Delivery implements AutoCloseable {
         return names.stream()
                 .findFirst()
                 .map(first ->
-                        WAITING.problem(
+                        AlarmCode.WAL_NOT_ARCHIVED.problem(
                                 "%s%s from before a change of roles is not archived, and a restore may end there%s"
                                         .formatted(
                                                 first,

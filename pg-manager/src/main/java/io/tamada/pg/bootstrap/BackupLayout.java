@@ -2,8 +2,10 @@ package io.tamada.pg.bootstrap;
 
 import io.tamada.pg.process.FileId;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.ProgramOptions;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.DataDirectory;
@@ -11,10 +13,7 @@ import io.tamada.pg.storage.Intent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -85,12 +84,9 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
     /// Returns the source's tablespace locations by OID; empty if the query fails.
     private static Map<String, String> locations(PostgresInstance instance, ServerAddress source) {
         Map<String, String> locations = new TreeMap<>();
-        try (Connection connection = Sql.open(SourceCheck.target(instance, source));
-                Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(TABLESPACES)) {
-            while (rows.next()) {
-                locations.put(rows.getString(1), rows.getString(2));
-            }
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, SourceCheck.target(instance, source))) {
+            connection.rows(TABLESPACES).forEach(row -> locations.put(row.text(0), row.text(1)));
         } catch (SQLException e) {
             LOG.log(
                     System.Logger.Level.INFO,

@@ -5,15 +5,16 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.server.ToolLogin;
 import io.tamada.pg.settings.ProgramOptions;
 import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -192,8 +193,9 @@ public final class BaseBackup {
                         Sql.literal(instance.settings.name.value()),
                         ownSlot ? 1 : 0,
                         Sql.literal(SlotNames.of(instance.settings.name)));
-        try (Connection connection = Sql.open(SourceCheck.target(instance, source))) {
-            String lacking = Sql.one(connection, query);
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, SourceCheck.target(instance, source))) {
+            String lacking = connection.one(query);
             return lacking == null || lacking.isEmpty()
                     ? null
                     : source.urlForm()
@@ -256,6 +258,7 @@ public final class BaseBackup {
                                 version.atLeast(100_000)
                                         ? "--wal-method=stream"
                                         : "--xlog-method=stream",
+                                "--no-password",
                                 "--dbname=" + conninfo));
         if (!options.has("progress") && !options.has("no-estimate-size")) {
             argv.add("--progress");

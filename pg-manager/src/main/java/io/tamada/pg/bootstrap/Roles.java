@@ -8,7 +8,6 @@ import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PasswordUtil;
 
 /// Creates the database roles for replication and for the agents.
@@ -26,6 +25,8 @@ final class Roles {
     private static final List<String> QUIETLY =
             List.of(
                     "SET synchronous_commit TO local",
+                    "SET log_min_messages TO panic",
+                    "SET track_activities TO off",
                     "SET log_statement TO none",
                     "SET log_duration TO off",
                     "SET log_min_duration_statement TO -1",
@@ -73,29 +74,42 @@ final class Roles {
         }
         String found =
                 Sql.one(connection, "SELECT 1 FROM pg_roles WHERE rolname = " + Sql.literal(name));
-        Sql.execute(
-                connection,
+        String statement =
                 (found == null ? "CREATE" : "ALTER")
                         + " ROLE "
                         + Sql.identifier(name)
                         + " WITH LOGIN "
-                        + attributes
-                        + password(connection, name, role.password(), scram));
+                        + attributes;
+        Secret password = role.password();
+        if (password == null) {
+            Sql.execute(connection, statement);
+        } else {
+            withPassword(connection, statement, name, password, scram);
+        }
     }
 
-    /// The password is hashed here, so it is never sent in clear text.
-    private static String password(
-            Connection connection, String user, @Nullable Secret password, boolean scram)
+    /// The password is hashed here. It is sent in clear text only if the server refuses the hash,
+    /// as a password policy does that must see the password.
+    private static void withPassword(
+            Connection connection, String statement, String user, Secret password, boolean scram)
             throws SQLException {
-        if (password == null) {
-            return "";
+        String kind =
+                scram || "scram-sha-256".equals(Sql.one(connection, "SHOW password_encryption"))
+                        ? "scram-sha-256"
+                        : "md5";
+        String hash = PasswordUtil.encodePassword(user, password.reveal().toCharArray(), kind);
+        try {
+            Sql.execute(connection, statement + " PASSWORD " + Sql.literal(hash));
+        } catch (SQLException e) {
+            if (connection.isClosed()) {
+                throw e;
+            }
+            if (scram) {
+                Sql.execute(connection, "SET password_encryption TO 'scram-sha-256'");
+            }
+            Sql.execute(
+                    connection,
+                    statement + " ENCRYPTED PASSWORD " + Sql.literal(password.reveal()));
         }
-        String kind = Sql.one(connection, "SHOW password_encryption");
-        String stored =
-                PasswordUtil.encodePassword(
-                        user,
-                        password.reveal().toCharArray(),
-                        scram || "scram-sha-256".equals(kind) ? "scram-sha-256" : "md5");
-        return " PASSWORD " + Sql.literal(stored);
     }
 }

@@ -2,6 +2,7 @@ package io.tamada.pg.config;
 
 import io.tamada.pg.Credentials;
 import io.tamada.pg.hba.HbaRules;
+import io.tamada.pg.process.LibpqDefaults;
 import io.tamada.pg.settings.ServerSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,11 +129,11 @@ record LockOuts(@Nullable String total, List<String> partial) {
                 switch (rule.method()) {
                     case "reject" -> "rejects it";
                     case "scram-sha-256", "md5", "password" ->
-                            role.password() == null
+                            role.password() == null && !LibpqDefaults.mayHavePassword(user)
                                     ? "requires a password, but none is configured"
                                     : null;
                     case "cert" ->
-                            role.tls().containsKey("sslcert")
+                            role.tls().containsKey("sslcert") || LibpqDefaults.mayHaveCertificate()
                                     ? null
                                     : "requires a certificate, but none is configured";
                     case "peer" ->

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class CertificateExpiry {
 
     private static final AlarmCode EXPIRING = AlarmCode.warning("certificate_expiring");
-    private static final AlarmCode EXPIRED = AlarmCode.critical("certificate_expired");
     private static final Duration NOTICE = Duration.ofDays(14);
 
     /// Short-lived certificates are renewed close to their expiry, so the notice is at most this
@@ -96,7 +95,7 @@ final class CertificateExpiry {
         String remedy = "renew it, then run tamadactl reload";
         if (now.isAfter(end)) {
             return Optional.of(
-                    EXPIRED.problem(
+                    AlarmCode.CERTIFICATE_EXPIRED.problem(
                             what
                                     + " expired at "
                                     + end

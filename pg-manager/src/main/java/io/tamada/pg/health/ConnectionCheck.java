@@ -14,9 +14,6 @@ import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.Usage;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import java.io.EOFException;
-import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -167,7 +164,7 @@ final class ConnectionCheck {
     private static FailedConnection.Ending ending(SQLException e) {
         FailedConnection.Ending ending =
                 FailedConnection.Ending.of(String.valueOf(e.getSQLState()));
-        return ending == FailedConnection.Ending.REJECTED && isUnanswered(e)
+        return ending == FailedConnection.Ending.REJECTED && Sql.isUnanswered(e)
                 ? FailedConnection.Ending.UNANSWERED
                 : ending;
     }
@@ -180,19 +177,6 @@ final class ConnectionCheck {
                         .anyMatch(p ->
                                 !before.processes().contains(p) && ServerProcesses.isSession(p)),
                 now.processes().stream().anyMatch(ServerProcesses::isAuthenticating));
-    }
-
-    /// Whether the connection timed out, was refused by the kernel, or was closed without a
-    /// response.
-    private static boolean isUnanswered(SQLException e) {
-        for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
-            if (cause instanceof SocketTimeoutException
-                    || cause instanceof SocketException
-                    || cause instanceof EOFException) {
-                return true;
-            }
-        }
-        return Sql.isLoginTimeout(e);
     }
 
     /// A deleted socket file blocks the agent, but not TCP clients.
@@ -209,7 +193,7 @@ final class ConnectionCheck {
                                 instance.settings.database))) {
             return true;
         } catch (SQLException e) {
-            return !isUnanswered(e);
+            return !Sql.isUnanswered(e);
         }
     }
 }

@@ -78,7 +78,7 @@ public final class IdleSlots {
     private static Problem problem(String slot, String why) {
         return AlarmCode.SLOT_RETAINS_WAL.problem(
                 "replication slot %s has no consumer, retains WAL and %s".formatted(slot, why),
-                "start its consumer, or drop it with pg_drop_replication_slot()");
+                "start its consumer; only if that is gone for good, drop the slot with pg_drop_replication_slot()");
     }
 
     public List<Problem> problems() {

@@ -9,14 +9,15 @@ import io.tamada.pg.process.Job;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.WalStream;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.WalSegment;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
@@ -204,9 +205,16 @@ public final class MissingWalDetector {
             if (segment == null || LocalWal.hasMoreToReplay(instance, segment)) {
                 return new Diagnosis(false, LocalWal.holdsBack(instance), null);
             }
-            try (Connection connection =
-                    Sql.open(SourceCheck.replication(instance, source.address()))) {
-                var _ = WalStream.read(connection, segment.timeline(), segment.start(), 1);
+            try (RemoteSession connection =
+                    RemoteLogin.open(
+                            instance, SourceCheck.replication(instance, source.address()))) {
+                var _ =
+                        connection.copyWal(
+                                segment.timeline(),
+                                segment.start(),
+                                1,
+                                segment.size(),
+                                (_, _, _) -> {});
             }
             // The source has the segment, so the problem is the slot or is local.
             return new Diagnosis(

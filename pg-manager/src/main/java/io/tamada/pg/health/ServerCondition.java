@@ -126,7 +126,7 @@ enum ServerCondition {
     /// The statistics miss a command that hangs or is not found, so a queue that stands still
     /// counts too.
     ARCHIVING(
-            AlarmCode.warning("archiving_failed"),
+            AlarmCode.ARCHIVING_FAILED,
             "correct archive_command or repair the archive; the PostgreSQL log has the error. Until then WAL accumulates, and backups lack the latest commits") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
@@ -153,7 +153,7 @@ enum ServerCondition {
     /// Covers every slot, whoever manages it. WAL up to `max_wal_size` is on the disk anyway.
     SLOTS(
             AlarmCode.SLOT_RETAINS_WAL,
-            "let its consumer catch up, or remove the slot; max_slot_wal_keep_size sets a limit") {
+            "let its consumer catch up; only if it is gone for good, remove the slot; max_slot_wal_keep_size sets a limit") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
             return sentences(
@@ -191,7 +191,7 @@ enum ServerCondition {
     /// The sentence names one commit, so it lasts only while that commit waits. PostgreSQL 9.6 does
     /// not show this wait.
     COMMITS(
-            AlarmCode.critical("commits_waiting"),
+            AlarmCode.COMMITS_WAITING,
             "check the disk, the network and the WAL replay of the synchronous standbys") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {

@@ -1,5 +1,6 @@
 package io.tamada.pg.health;
 
+import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.LocalPostgres;
@@ -62,7 +63,10 @@ public final class ServerReadBack {
     private final Reconciler failures;
     private final ReplicationLogin login;
     private final CertificateExpiry certificates = new CertificateExpiry();
+    private final StalledStandbys stalls = new StalledStandbys();
     private @Nullable Subject subject;
+    private List<String> stalled = List.of();
+    private volatile String accessVersion = "";
 
     private List<String> observed = List.of();
     private volatile List<String> asynchronous = List.of();
@@ -85,7 +89,7 @@ public final class ServerReadBack {
         logins =
                 new Reconciler(
                         time,
-                        ReplicationLogin.REFUSED,
+                        AlarmCode.REPLICATION_LOGIN_REFUSED,
                         GRACE,
                         "correct postgresql.authentication.replication, the role or pg_hba before the stream is interrupted");
         // One failure is expected when the server stops or is busy during a check.
@@ -104,6 +108,7 @@ public final class ServerReadBack {
 
     /// Starts a check if one is due. Returns immediately.
     public synchronized void update(PostgresInstance instance, LocalPostgres seen) {
+        stalled = stalls.update(seen, time.nanos());
         LocalPostgres.Server server = seen.running();
         if (server == null) {
             if (!(seen instanceof LocalPostgres.Unresponsive)) {
@@ -151,10 +156,12 @@ public final class ServerReadBack {
                                                 condition.differences(
                                                         server, version, instance.files.conf())))));
         checks.put(
-                "certificate_expired", () -> expiring = certificates.check(instance, time.wall()));
+                AlarmCode.CERTIFICATE_EXPIRED.id(),
+                () -> expiring = certificates.check(instance, time.wall()));
         checks.put(
                 APPLY_DELAY,
                 () -> applyDelay = checked.primary() ? "" : applyDelay(instance, version));
+        checks.put(MemberObservations.ACCESS_VERSION, () -> readAccessVersion(instance));
         Map<String, String> errors = new LinkedHashMap<>();
         try {
             record(
@@ -177,6 +184,27 @@ public final class ServerReadBack {
             record(checked, logins, login.refusals(instance, upstream));
         } finally {
             ended(checked, checks.keySet(), errors);
+        }
+    }
+
+    /// The version changes when a role has been altered, and when an edited file of access rules is
+    /// loaded. Before PostgreSQL 11, a file outside the data directory cannot be examined.
+    private void readAccessVersion(PostgresInstance instance) throws SQLException {
+        String query =
+                """
+                SELECT concat((SELECT sum(xmin::text::bigint) FROM pg_authid WHERE rolname IN (%s, %s)), '-',
+                              sum(extract(epoch FROM modification)::bigint) FILTER (WHERE modification <= pg_conf_load_time()),
+                              '-', current_setting('ssl'))
+                  FROM unnest(ARRAY['hba_file', 'ident_file']) file,
+                       pg_stat_file(CASE WHEN current_setting('server_version_num')::int >= 110000 THEN current_setting(file) END, true)\
+                """
+                        .formatted(
+                                Sql.literal(instance.settings.replication.usernameOrSystemUser()),
+                                Sql.literal(instance.rewindRole().usernameOrSystemUser()));
+        String version = String.valueOf(instance.sql.one(query));
+        if (!version.equals(accessVersion)) {
+            accessVersion = version;
+            login.retrySoon();
         }
     }
 
@@ -234,6 +262,10 @@ public final class ServerReadBack {
         }
         Map<String, Object> all =
                 new TreeMap<>(Map.of("checked", observed, "asynchronous_commit", asynchronous));
+        all.put(MemberObservations.ACCESS_VERSION, accessVersion);
+        if (!stalled.isEmpty()) {
+            all.put(MemberObservations.STALLED_STANDBYS, stalled);
+        }
         if (!applyDelay.isEmpty()) {
             all.put(APPLY_DELAY, applyDelay);
         }

@@ -19,6 +19,7 @@ import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.slot.SlotProof;
+import io.tamada.pg.sql.DriverSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
@@ -432,7 +433,7 @@ public final class ServerStateProbe {
     private static int identifyTimeline(PostgresInstance instance) {
         Sql.Target target = instance.local().replicating(Sql.Replication.DATABASE);
         try (Connection connection = Sql.open(target)) {
-            return SourceHistory.Identity.of(connection).timeline().value();
+            return SourceHistory.Identity.of(new DriverSession(connection)).timeline().value();
         } catch (SQLException e) {
             return 0;
         }

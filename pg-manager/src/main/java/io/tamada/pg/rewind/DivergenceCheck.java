@@ -11,9 +11,12 @@ import io.tamada.pg.rewind.WalComparison.Local;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.sql.DriverSession;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
@@ -128,7 +131,7 @@ public final class DivergenceCheck {
                                     : "SELECT pg_current_wal_lsn()");
             // Read the timeline after the position: a standby may switch timelines in between, and
             // a position on the new timeline would be past the end of the old one.
-            SourceHistory.Identity own = SourceHistory.Identity.of(replication);
+            SourceHistory.Identity own = SourceHistory.Identity.of(new DriverSession(replication));
             // The policy must see a promotion by hand before it acts on the divergence.
             boolean unnoticed =
                     !memory.role.wasPrimary()
@@ -148,7 +151,8 @@ public final class DivergenceCheck {
             ServerAddress address,
             Deadline by)
             throws SQLException, InterruptedException {
-        try (Connection connection = Sql.open(SourceCheck.replication(instance, address))) {
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, SourceCheck.replication(instance, address))) {
             String refused = SourceCheck.refusal(instance, address, connection);
             if (refused != null) {
                 return new Divergence.Undecided(refused);

@@ -8,7 +8,9 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.ControlFile;
@@ -20,7 +22,6 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -158,7 +159,7 @@ public final class LostTransactionReport {
                         ? control.checkpoint()
                         : Lsn.of(Long.MAX_VALUE);
         Sql.Target target = SourceCheck.replication(instance, source);
-        try (Connection connection = Sql.open(target)) {
+        try (RemoteSession connection = RemoteLogin.open(instance, target)) {
             SourceHistory theirs = SourceHistory.read(connection);
             if (!theirs.systemId().equals(control.systemId().value())) {
                 return null;

@@ -1,7 +1,9 @@
 package io.tamada.pg.rewind;
 
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.DataDirectory;
@@ -10,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -79,10 +80,9 @@ final class ReadOnlyFiles implements AutoCloseable {
 
     private boolean sourceHas(Path file) throws IOException {
         String name = instance.data.root().relativize(file).toString();
-        try (Connection connection = Sql.open(SourceCheck.target(instance, source))) {
-            return Sql.one(
-                            connection,
-                            "SELECT size FROM pg_stat_file(" + Sql.literal(name) + ", true)")
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, SourceCheck.target(instance, source))) {
+            return connection.one("SELECT size FROM pg_stat_file(" + Sql.literal(name) + ", true)")
                     != null;
         } catch (SQLException e) {
             throw new IOException(

@@ -14,12 +14,14 @@ import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.server.StartObstacles;
 import io.tamada.pg.server.ToolLogin;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.Intent;
@@ -27,7 +29,6 @@ import io.tamada.pg.task.ServerStop;
 import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,9 +157,10 @@ public final class Rewind {
     /// not have flushed that far, and after a page header no record ends there. A commit passes it,
     /// and needs no privilege.
     private static void writeWal(PostgresInstance instance, ServerAddress source) {
-        try (Connection connection = Sql.open(SourceCheck.target(instance, source))) {
-            Sql.execute(connection, "SET synchronous_commit TO local");
-            Sql.execute(connection, "SELECT txid_current()");
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, SourceCheck.target(instance, source))) {
+            connection.rows(
+                    "SELECT set_config('synchronous_commit', 'local', false), txid_current()");
         } catch (SQLException e) {
             LOG.log(
                     System.Logger.Level.WARNING,

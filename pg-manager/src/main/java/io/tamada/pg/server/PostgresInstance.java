@@ -50,6 +50,16 @@ public final class PostgresInstance {
         this(settings, runner, sql, null);
     }
 
+    /// Returns an instance apart from the manager's, without a persistent session.
+    public static PostgresInstance detached(ServerSettings settings) {
+        return new PostgresInstance(
+                settings,
+                new CommandRunner(),
+                new KeptSession(_ -> {
+                    throw new SQLException("this instance keeps no session");
+                }));
+    }
+
     /// Returns the same server with other settings.
     public PostgresInstance with(ServerSettings changed) {
         return new PostgresInstance(changed, runner, sql, postmaster);

@@ -4,10 +4,11 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.sql.DriverSession;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.SourceHistory;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +28,8 @@ public final class SourceCheck {
     private SourceCheck() {}
 
     public static Sql.Target replication(PostgresInstance instance, ServerAddress address) {
-        return instance.target(address, instance.settings.replication, instance.settings.database)
+        // The server ignores the name. The WAL receiver looks it up in a password file.
+        return instance.target(address, instance.settings.replication, "replication")
                 .replicating(Sql.Replication.PHYSICAL);
     }
 
@@ -67,7 +69,8 @@ public final class SourceCheck {
         if (cluster == null || address == null) {
             return null;
         }
-        try (Connection connection = Sql.open(replication(instance, address))) {
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, replication(instance, address))) {
             String found = SourceHistory.Identity.of(connection).systemId();
             return found.equals(cluster.value())
                     ? null
@@ -100,13 +103,14 @@ public final class SourceCheck {
     /// Returns null if the server is a primary, otherwise why it cannot be used.
     public static @Nullable String refusal(PostgresInstance instance, ServerAddress address)
             throws SQLException {
-        try (Connection connection = Sql.open(replication(instance, address))) {
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, replication(instance, address))) {
             return refusal(instance, address, connection);
         }
     }
 
     public static @Nullable String refusal(
-            PostgresInstance instance, ServerAddress address, Connection replication)
+            PostgresInstance instance, ServerAddress address, RemoteSession replication)
             throws SQLException {
         return isInRecovery(instance, address, replication)
                 ? "the source " + address.urlForm() + " is in recovery"
@@ -116,18 +120,17 @@ public final class SourceCheck {
     /// A replication connection accepts `SHOW` since PostgreSQL 10. If the result is ambiguous,
     /// queries as the rewind role, provided that it may log in.
     private static boolean isInRecovery(
-            PostgresInstance instance, ServerAddress address, Connection replication)
+            PostgresInstance instance, ServerAddress address, RemoteSession replication)
             throws SQLException {
-        int major = replication.getMetaData().getDatabaseMajorVersion();
+        int major = replication.major();
         if (major >= 14) {
-            return "on".equals(Sql.one(replication, "SHOW in_hot_standby"));
+            return "on".equals(replication.one("SHOW in_hot_standby"));
         }
-        if (major >= 10
-                && "off".equals(Sql.one(replication, "SHOW default_transaction_read_only"))) {
-            return "on".equals(Sql.one(replication, "SHOW transaction_read_only"));
+        if (major >= 10 && "off".equals(replication.one("SHOW default_transaction_read_only"))) {
+            return "on".equals(replication.one("SHOW transaction_read_only"));
         }
-        try (Connection connection = Sql.open(target(instance, address))) {
-            return "t".equals(Sql.one(connection, "SELECT pg_is_in_recovery()"));
+        try (RemoteSession connection = RemoteLogin.open(instance, target(instance, address))) {
+            return "t".equals(connection.one("SELECT pg_is_in_recovery()"));
         } catch (SQLException e) {
             if (Sql.isLoginRefused(e)) {
                 return false;
@@ -142,27 +145,39 @@ public final class SourceCheck {
     /// @return null if the source is ready, otherwise the reason
     public static @Nullable String notCheckpointed(PostgresInstance instance, ServerAddress address)
             throws SQLException, InterruptedException {
-        try (Connection connection = Sql.open(target(instance, address))) {
-            if (!"f".equals(Sql.one(connection, "SELECT pg_is_in_recovery()"))) {
+        try (RemoteSession connection = RemoteLogin.open(instance, target(instance, address))) {
+            if (!"f".equals(connection.one("SELECT pg_is_in_recovery()"))) {
                 return "the source " + address.urlForm() + " is in recovery";
             }
-            if ("t".equals(Sql.one(connection, ON_ONE_TIMELINE))) {
+            if ("t".equals(connection.one(ON_ONE_TIMELINE))) {
                 return null;
             }
             boolean superuser =
                     "t"
                             .equals(
-                                    Sql.one(
-                                            connection,
+                                    connection.one(
                                             "SELECT rolsuper FROM pg_roles WHERE rolname = current_user"));
-            if (superuser
-                    && Checkpoint.run(
-                            target(instance, address), Duration.ofMinutes(30), () -> false)) {
+            if (superuser && checkpoint(instance, address, connection)) {
                 return null;
             }
         }
         return "the source "
                 + address.urlForm()
                 + " has not completed a checkpoint since its promotion";
+    }
+
+    /// Uses another session of the same kind, with a longer timeout.
+    private static boolean checkpoint(
+            PostgresInstance instance, ServerAddress address, RemoteSession like)
+            throws SQLException, InterruptedException {
+        Duration timeout = Duration.ofMinutes(30);
+        if (like instanceof DriverSession) {
+            return Checkpoint.run(target(instance, address), timeout, () -> false);
+        }
+        try (RemoteSession session =
+                LibpqSession.open(instance, target(instance, address).withTimeout(timeout))) {
+            session.rows("CHECKPOINT");
+            return true;
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.tamada.pg.process.ScratchDirectory;
 import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,9 +48,14 @@ public final class ToolLogin implements AutoCloseable {
             text = text + " service=tamada";
         }
         ToolLogin login = new ToolLogin(directory, text);
-        login.environment.put("PGSERVICEFILE", directory.resolve("service").toString());
+        // Each variable hides the user's own file, so it is set only if there is a secret to pass.
+        if (role.sslPassword() != null) {
+            login.environment.put("PGSERVICEFILE", directory.resolve("service").toString());
+        }
         DurableFiles.write(login.passfile(), Pgpass.lines(address, role), DurableFiles.OWNER_ONLY);
-        login.environment.put("PGPASSFILE", login.passfile().toString());
+        if (role.password() != null) {
+            login.environment.put("PGPASSFILE", login.passfile().toString());
+        }
         if (instance.settings.krbsrvname != null) {
             login.environment.put("PGKRBSRVNAME", instance.settings.krbsrvname);
         }
@@ -76,8 +82,8 @@ public final class ToolLogin implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (String name : new String[] {"pgpass", "service"}) {
-            Files.deleteIfExists(directory.resolve(name));
+        for (Path file : DataDirectory.entries(directory)) {
+            Files.deleteIfExists(file);
         }
         Files.deleteIfExists(directory);
     }

@@ -4,21 +4,19 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -54,14 +52,13 @@ public final class LogicalSlotCopy {
                         + list
                         + ")"
                         + others;
-        try (Connection connection = Sql.open(SourceCheck.target(instance, address));
-                Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, SourceCheck.target(instance, address))) {
             Lsn oldest = null;
-            while (rows.next()) {
-                Lsn needed = SqlProbe.lsn(rows, "needs");
-                if (needed != null) {
-                    states.put(rows.getString("slot_name"), rows.getBytes("state"));
+            for (RemoteSession.Row row : connection.rows(sql)) {
+                if (row.get(2) != null) {
+                    Lsn needed = Lsn.parse(row.text(2));
+                    states.put(row.text(0), row.bytes(1));
                     oldest = oldest == null || needed.isBefore(oldest) ? needed : oldest;
                 }
             }

@@ -5,8 +5,10 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
@@ -94,7 +96,8 @@ public final class SlotProof {
         if (address == null) {
             return new OrderResult.Failed("there is no leader to query");
         }
-        try (Connection primary = Sql.open(SourceCheck.target(instance, address))) {
+        try (RemoteSession primary =
+                RemoteLogin.open(instance, SourceCheck.target(instance, address))) {
             Integer kept = keptFor(order.feedbackSlot(), primary);
             if (kept != null && horizon != null && !isBefore(kept, horizon)) {
                 proven.addAll(instance.sql.call(here -> covered(here, kept)));
@@ -107,20 +110,17 @@ public final class SlotProof {
 
     /// Returns the `catalog_xmin` that the leader retains for this standby; null until feedback has
     /// arrived.
-    private @Nullable Integer keptFor(String slot, Connection primary) throws SQLException {
+    private @Nullable Integer keptFor(String slot, RemoteSession primary) throws SQLException {
         Integer ours = null;
         Integer oldest = null;
-        try (Statement statement = primary.createStatement();
-                ResultSet rows = statement.executeQuery(ON_PRIMARY)) {
-            while (rows.next()) {
-                Integer kept = transaction(rows.getString("horizon"));
-                if (slot.equals(rows.getString("name"))) {
-                    ours = kept;
-                } else if (kept != null
-                        && rows.getBoolean("logical")
-                        && (oldest == null || isBefore(kept, oldest))) {
-                    oldest = kept;
-                }
+        for (RemoteSession.Row row : primary.rows(ON_PRIMARY)) {
+            Integer kept = transaction(row.get(2));
+            if (slot.equals(row.get(0))) {
+                ours = kept;
+            } else if (kept != null
+                    && row.text(1).equals("t")
+                    && (oldest == null || isBefore(kept, oldest))) {
+                oldest = kept;
             }
         }
         if (ours != null && horizon == null) {

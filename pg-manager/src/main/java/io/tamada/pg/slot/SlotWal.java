@@ -3,10 +3,11 @@ package io.tamada.pg.slot;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
-import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.WalSegment;
@@ -18,10 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -55,8 +53,9 @@ public final class SlotWal implements AutoCloseable {
 
     /// Downloads the missing segments. A second call adds those that the server has removed since.
     public void download() throws IOException, SQLException, InterruptedException {
-        try (Connection connection =
-                Sql.open(SourceCheck.target(instance, source).withTimeout(READ_TIMEOUT))) {
+        try (RemoteSession connection =
+                RemoteLogin.open(
+                        instance, SourceCheck.target(instance, source).withTimeout(READ_TIMEOUT))) {
             Map<String, WalSegment> missing = missing(connection);
             long bytes = missing.values().stream().mapToLong(WalSegment::size).sum();
             if (bytes > directory.toFile().getUsableSpace() / 2) {
@@ -71,7 +70,7 @@ public final class SlotWal implements AutoCloseable {
     }
 
     /// The standby has, or will receive, all WAL from its last restartpoint on.
-    private Map<String, WalSegment> missing(Connection connection)
+    private Map<String, WalSegment> missing(RemoteSession connection)
             throws IOException, SQLException, InterruptedException {
         ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
         if (control == null) {
@@ -81,8 +80,7 @@ public final class SlotWal implements AutoCloseable {
                 Lsn.parse(
                         control.values().getOrDefault("Latest checkpoint's REDO location", "0/0"));
         String names =
-                Sql.one(
-                        connection,
+                connection.one(
                         "SELECT string_agg(name, ',') FROM pg_ls_dir('pg_wal', false, false) name");
         Map<String, WalSegment> missing = new TreeMap<>();
         for (String name : String.valueOf(names).split(",", -1)) {
@@ -98,17 +96,16 @@ public final class SlotWal implements AutoCloseable {
         return missing;
     }
 
-    private void download(Connection connection, String name, long size)
+    private void download(RemoteSession connection, String name, long size)
             throws IOException, SQLException {
         Set<StandardOpenOption> options =
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try (FileChannel file =
-                        FileChannel.open(
-                                staged(name),
-                                options,
-                                PosixFilePermissions.asFileAttribute(
-                                        DurableFiles.permissionsIn(instance.data.root())));
-                Statement statement = connection.createStatement()) {
+                FileChannel.open(
+                        staged(name),
+                        options,
+                        PosixFilePermissions.asFileAttribute(
+                                DurableFiles.permissionsIn(instance.data.root())))) {
             for (long offset = 0; offset < size; offset += CHUNK_BYTES) {
                 String read =
                         String.format(
@@ -117,12 +114,9 @@ public final class SlotWal implements AutoCloseable {
                                 name,
                                 offset,
                                 CHUNK_BYTES);
-                try (ResultSet rows = statement.executeQuery(read)) {
-                    rows.next();
-                    ByteBuffer chunk = ByteBuffer.wrap(rows.getBytes(1));
-                    while (chunk.hasRemaining()) {
-                        file.write(chunk);
-                    }
+                ByteBuffer chunk = ByteBuffer.wrap(connection.row(read).bytes(0));
+                while (chunk.hasRemaining()) {
+                    file.write(chunk);
                 }
             }
             file.force(true);

@@ -82,6 +82,19 @@ public final class Pgpass {
         }
     }
 
+    /// Whether the permissions allow [#write].
+    public static boolean isWritable(Path file) {
+        Path directory = file.toAbsolutePath().getParent();
+        while (directory != null && !Files.exists(directory)) {
+            directory = directory.getParent();
+        }
+        return !Files.isDirectory(file)
+                && (Files.isWritable(file)
+                        || (directory != null
+                                && Files.isDirectory(directory)
+                                && Files.isWritable(directory)));
+    }
+
     /// Creates the file if it is missing, so that a primary has it when it becomes a standby on a
     /// full disk.
     public static void reserve(Path file) {

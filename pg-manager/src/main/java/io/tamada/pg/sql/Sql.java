@@ -1,13 +1,17 @@
 package io.tamada.pg.sql;
 
+import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.Errors;
 import io.tamada.pg.Credentials;
-import io.tamada.pg.process.PemSocketFactory;
+import io.tamada.pg.process.DriverLogin;
 import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.process.UnixSocketFactory;
+import java.io.EOFException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,14 +22,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.Driver;
 import org.postgresql.util.GT;
 
 /// Opens PostgreSQL connections with connect, response and statement timeouts.
 public final class Sql {
-
-    private static final Driver DRIVER = new Driver();
 
     /// Maps libpq connection setting names to those of the driver.
     private static final Map<String, String> DRIVER_NAMES =
@@ -141,11 +144,7 @@ public final class Sql {
         if (target.replication() != Replication.PHYSICAL) {
             p.setProperty("options", SessionOptions.of(target.statementTimeout()));
         }
-        PemSocketFactory.useFor(p);
-        Connection connection = DRIVER.connect(url(target, p), p);
-        if (connection == null) {
-            throw new SQLException("invalid PostgreSQL address: " + target.address().urlForm());
-        }
+        Connection connection = DriverLogin.connect(url(target, p), p);
         if (target.replication() != Replication.PHYSICAL) {
             disableNewerTimeouts(connection);
         }
@@ -178,6 +177,7 @@ public final class Sql {
             p.setProperty("socketFactoryArg", address.host() + "/.s.PGSQL." + address.firstPort());
             p.setProperty("sslmode", "disable");
             p.setProperty("sslNegotiation", "postgres");
+            p.setProperty("gssEncMode", "disable");
             return "jdbc:postgresql://localhost:" + address.firstPort() + "/" + database;
         }
         List<String> parts = new ArrayList<>();
@@ -245,6 +245,19 @@ public final class Sql {
         return isLoginTimeout(e) || e.getCause() instanceof SocketTimeoutException;
     }
 
+    /// Whether the connection timed out, was refused by the kernel, or was closed without a
+    /// response. A server that hangs up during the TLS handshake has responded.
+    public static boolean isUnanswered(SQLException e) {
+        boolean closed = false;
+        for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof SocketTimeoutException) {
+                return true;
+            }
+            closed |= cause instanceof SocketException || cause instanceof EOFException;
+        }
+        return isLoginTimeout(e) || (closed && !(e.getCause() instanceof SSLHandshakeException));
+    }
+
     /// All connection slots are in use.
     public static boolean isFull(SQLException e) {
         return "53300".equals(e.getSQLState());
@@ -273,6 +286,12 @@ public final class Sql {
                     && failed.getCause() instanceof IOException unusable) {
                 return "could not load the TLS files: " + Errors.text(unusable);
             }
+            if (cause instanceof UnknownHostException) {
+                return "unknown host " + Errors.text(cause);
+            }
+        }
+        if (e.getCause() instanceof SSLException tls) {
+            return TlsFailures.describe(tls).orElse(message);
         }
         String state = e.getSQLState();
         return state == null || state.startsWith("08")

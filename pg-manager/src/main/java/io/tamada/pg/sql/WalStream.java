@@ -2,11 +2,9 @@ package io.tamada.pg.sql;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
-import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyDual;
 
@@ -26,26 +24,16 @@ public final class WalStream {
         return "58P01".equals(e.getSQLState());
     }
 
-    /// Reads the first bytes from a position. Aborts the connection afterwards, because the stream
-    /// never ends.
-    ///
-    /// @return null if the server does not have these bytes yet
-    public static @Nullable ByteBuffer read(
-            Connection replication, Timeline timeline, Lsn start, int length)
-            throws SQLException, InterruptedException {
-        ByteBuffer wal = ByteBuffer.allocate(length);
-        return copy(replication, timeline, start, length, wal::put) ? wal.flip() : null;
-    }
-
     /// Receives consecutive parts of the WAL.
     public interface Sink<E extends Exception> {
         void write(byte[] bytes, int offset, int length) throws E;
     }
 
-    /// The same for any amount. The timeout applies to each message.
+    /// Reads from a position, and then aborts the connection, because the stream never ends. The
+    /// timeout applies to each message.
     ///
     /// @return false if the server does not have these bytes yet
-    public static <E extends Exception> boolean copy(
+    static <E extends Exception> boolean copy(
             Connection replication, Timeline timeline, Lsn start, long length, Sink<E> sink)
             throws SQLException, InterruptedException, E {
         try {

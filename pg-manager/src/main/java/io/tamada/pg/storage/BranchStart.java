@@ -2,12 +2,12 @@ package io.tamada.pg.storage;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.WalStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
     /// nothing is written yet or the segments have been removed.
     ///
     /// @param replication a connection to the source; unusable afterwards
-    public boolean differs(DataDirectory data, long segmentSize, Connection replication)
+    public boolean differs(DataDirectory data, long segmentSize, RemoteSession replication)
             throws SQLException, InterruptedException {
         long offset = fork.value() % segmentSize;
         int length = (int) Math.min(Math.min(ENOUGH, end.minus(fork)), segmentSize - offset);
@@ -38,12 +38,12 @@ public record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
             return false;
         }
         try {
-            ByteBuffer theirs = WalStream.read(replication, timeline, fork, length);
-            if (theirs == null) {
+            ByteBuffer theirs = ByteBuffer.allocate(length);
+            if (!replication.copyWal(timeline, fork, length, segmentSize, theirs::put)) {
                 throw new SQLTimeoutException(
                         "timed out reading the start of timeline " + timeline);
             }
-            return !theirs.equals(ours);
+            return !theirs.flip().equals(ours);
         } catch (SQLException e) {
             if (WalStream.isGone(e)) {
                 return false;

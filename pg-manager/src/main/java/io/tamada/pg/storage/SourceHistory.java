@@ -3,11 +3,8 @@ package io.tamada.pg.storage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.pg.sql.SqlProbe;
-import java.sql.Connection;
-import java.sql.ResultSet;
+import io.tamada.pg.sql.RemoteSession;
 import java.sql.SQLException;
-import java.sql.Statement;
 
 /// A server's timeline history, read over a replication connection.
 ///
@@ -21,40 +18,30 @@ public record SourceHistory(
     /// The result of `IDENTIFY_SYSTEM`.
     public record Identity(String systemId, Timeline timeline, Lsn position) {
 
-        public static Identity of(Connection connection) throws SQLException {
-            try (Statement statement = connection.createStatement();
-                    ResultSet system = statement.executeQuery("IDENTIFY_SYSTEM")) {
-                if (!system.next()) {
-                    throw new SQLException("IDENTIFY_SYSTEM returned no rows");
-                }
-                return new Identity(
-                        String.valueOf(system.getString("systemid")),
-                        Timeline.of(system.getInt("timeline")),
-                        Lsn.parse(SqlProbe.text(system, "xlogpos")));
-            }
+        public static Identity of(RemoteSession session) throws SQLException {
+            RemoteSession.Row system = session.row("IDENTIFY_SYSTEM");
+            return new Identity(
+                    system.text(0),
+                    Timeline.of(Integer.parseInt(system.text(1))),
+                    Lsn.parse(system.text(2)));
         }
     }
 
-    /// @param connection a replication connection
-    public static SourceHistory read(Connection connection) throws SQLException {
-        Identity identity = Identity.of(connection);
-        try (Statement statement = connection.createStatement()) {
-            return new SourceHistory(
-                    identity.systemId(),
-                    identity.timeline(),
-                    history(statement, identity.timeline()),
-                    identity.position());
-        }
+    /// @param session a replication connection
+    public static SourceHistory read(RemoteSession session) throws SQLException {
+        Identity identity = Identity.of(session);
+        int timeline = identity.timeline().value();
+        return new SourceHistory(
+                identity.systemId(),
+                identity.timeline(),
+                timeline == 1
+                        ? TimelineHistory.EMPTY
+                        : DataDirectory.parseHistory(file(session, timeline)),
+                identity.position());
     }
 
-    private static TimelineHistory history(Statement statement, Timeline timeline)
-            throws SQLException {
-        if (timeline.value() == 1) {
-            return TimelineHistory.EMPTY;
-        }
-        try (ResultSet rows = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
-            String content = rows.next() ? rows.getString(2) : null;
-            return content == null ? TimelineHistory.EMPTY : DataDirectory.parseHistory(content);
-        }
+    /// Returns the content of a history file.
+    public static String file(RemoteSession session, int timeline) throws SQLException {
+        return session.row("TIMELINE_HISTORY " + timeline).text(1);
     }
 }

@@ -6,12 +6,13 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.sql.WalStream;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.DataDirectory;
@@ -24,11 +25,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
-import java.sql.Statement;
 
 /// Tells a restored backup the history of its upstream, before its first start.
 ///
@@ -54,7 +52,7 @@ public final class LeaderHistory {
         try {
             ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
             if (control != null) {
-                fetch(instance.data, SourceCheck.replication(instance, address), control);
+                fetch(instance, SourceCheck.replication(instance, address), control);
             }
         } catch (IOException | SQLException e) {
             LOG.log(
@@ -65,10 +63,12 @@ public final class LeaderHistory {
         }
     }
 
-    private static void fetch(DataDirectory data, Sql.Target source, ControlFile.Read control)
+    private static void fetch(
+            PostgresInstance instance, Sql.Target source, ControlFile.Read control)
             throws IOException, SQLException, InterruptedException {
+        DataDirectory data = instance.data;
         Timeline own = control.control().latestTimeline();
-        try (Connection connection = Sql.open(source)) {
+        try (RemoteSession connection = RemoteLogin.open(instance, source)) {
             SourceHistory theirs = SourceHistory.read(connection);
             if (!theirs.systemId().equals(control.control().systemId().value())
                     || theirs.history().switches().stream()
@@ -86,16 +86,13 @@ public final class LeaderHistory {
         }
     }
 
-    private static void fetchHistory(DataDirectory data, Connection source, int timeline)
+    private static void fetchHistory(DataDirectory data, RemoteSession source, int timeline)
             throws IOException, SQLException {
-        try (Statement statement = source.createStatement();
-                ResultSet file = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
-            if (file.next()) {
-                DurableFiles.write(
-                        data.walDirectory().resolve(HistoryFiles.name(timeline)),
-                        SqlProbe.text(file, "content"),
-                        DurableFiles.permissionsIn(data.root()));
-            }
+        try {
+            DurableFiles.write(
+                    data.walDirectory().resolve(HistoryFiles.name(timeline)),
+                    SourceHistory.file(source, timeline),
+                    DurableFiles.permissionsIn(data.root()));
         } catch (SQLException e) {
             // A number that the leader has passed over may be only in the archive.
             if (!WalStream.isGone(e)) {
@@ -107,7 +104,7 @@ public final class LeaderHistory {
     /// Fetches the segment up to the fork point, as a WAL receiver would have. The stream brings
     /// the rest, and a complete copy in the archive takes precedence.
     private static void fetchFirstSegment(
-            DataDirectory data, Connection source, SourceHistory theirs, long size)
+            DataDirectory data, RemoteSession source, SourceHistory theirs, long size)
             throws IOException, SQLException, InterruptedException {
         Lsn fork = theirs.history().last().at();
         Lsn start = Lsn.of(fork.value() & -size);
@@ -120,12 +117,8 @@ public final class LeaderHistory {
         try (FileChannel out = FileChannel.open(staged, StandardOpenOption.WRITE)) {
             out.write(ByteBuffer.allocate(1), size - 1);
             long length = Math.max(fork.minus(start), SEGMENT_HEADER_BYTES);
-            if (!WalStream.copy(
-                    source,
-                    theirs.timeline(),
-                    start,
-                    length,
-                    Channels.newOutputStream(out)::write)) {
+            if (!source.copyWal(
+                    theirs.timeline(), start, length, size, Channels.newOutputStream(out)::write)) {
                 throw new SQLTimeoutException("timed out reading " + file.getFileName());
             }
             out.force(false);

@@ -17,12 +17,12 @@ import io.tamada.ha.upgrade.UpgradeRecord.Programs;
 import io.tamada.pg.bootstrap.DataReplacement;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.ShellWords;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.DataDirectory;
@@ -35,9 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -82,12 +80,8 @@ public final class LocalUpgrade {
     }
 
     private PostgresInstance instance() {
-        return new PostgresInstance(
-                ServerSettings.of(scope, name, postgresql.get(), ConfigDocument.EMPTY),
-                new CommandRunner(),
-                new KeptSession(_ -> {
-                    throw new SQLException("an upgrade keeps no session");
-                }));
+        return PostgresInstance.detached(
+                ServerSettings.of(scope, name, postgresql.get(), ConfigDocument.EMPTY));
     }
 
     private @Nullable WorkFile recorded() throws IOException {
@@ -423,14 +417,14 @@ public final class LocalUpgrade {
             Trees.link(next.resolve("pg_wal"), wal.next());
         }
         Catalogs catalogs = new Catalogs(work);
-        try (Connection primary = Sql.open(UpgradeCheck.source(instance, primaryUrl))) {
+        try (RemoteSession primary =
+                RemoteLogin.open(instance, UpgradeCheck.source(instance, primaryUrl))) {
             try (FileChannel file = catalogs.create(next.resolve(Catalogs.FILE))) {
                 download(primary, Channels.newOutputStream(file));
             }
             // After a failover the segment may have another timeline.
             String segment = catalogs.unpack();
-            if (Sql.one(
-                            primary,
+            if (primary.one(
                             "SELECT 1 FROM pg_ls_dir('pg_wal', false, false) AS f WHERE substr(f, 9) = substr("
                                     + Sql.literal(segment)
                                     + ", 9)")
@@ -446,33 +440,25 @@ public final class LocalUpgrade {
         built(work);
     }
 
-    private static void download(Connection primary, OutputStream out)
+    private static void download(RemoteSession primary, OutputStream out)
             throws IOException, SQLException, InterruptedException {
-        try (Statement statement = primary.createStatement()) {
-            byte[] chunk;
-            long offset = 0;
-            do {
-                try (ResultSet rows =
-                        statement.executeQuery(
-                                "SELECT pg_read_binary_file('"
-                                        + Catalogs.FILE
-                                        + "', "
-                                        + offset
-                                        + ", "
-                                        + CHUNK
-                                        + ", true)")) {
-                    chunk = rows.next() ? rows.getBytes(1) : null;
-                }
-                if (Thread.interrupted()) {
-                    throw new InterruptedException();
-                }
-                if (chunk == null) {
-                    throw new IOException("the primary has no file " + Catalogs.FILE);
-                }
-                out.write(chunk);
-                offset += chunk.length;
-            } while (chunk.length == CHUNK);
-        }
+        byte[] chunk;
+        long offset = 0;
+        do {
+            RemoteSession.Row row =
+                    primary.row(
+                            "SELECT pg_read_binary_file('%s', %s, %s, true)"
+                                    .formatted(Catalogs.FILE, offset, CHUNK));
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            if (row.get(0) == null) {
+                throw new IOException("the primary has no file " + Catalogs.FILE);
+            }
+            chunk = row.bytes(0);
+            out.write(chunk);
+            offset += chunk.length;
+        } while (chunk.length == CHUNK);
     }
 
     private Path emptyNext(WorkFile work, PostgresInstance instance) throws IOException {

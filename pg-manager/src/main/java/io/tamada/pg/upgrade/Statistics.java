@@ -62,7 +62,7 @@ record Statistics(PostgresInstance instance) {
         try (ToolLogin login = ToolLogin.to(instance, local.address(), local.role(), database)) {
             Installation.run(
                     LocalUpgrade.programs(instance)
-                            .command("vacuumdb", option + login.conninfo())
+                            .command("vacuumdb", "--no-password", option + login.conninfo())
                             .plus(arguments)
                             .with(login.environment())
                             .with(

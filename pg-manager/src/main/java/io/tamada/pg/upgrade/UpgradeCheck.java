@@ -10,9 +10,11 @@ import io.tamada.pg.process.DetachedLauncher;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ReplicaMethod;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.wal.Spool;
@@ -226,7 +228,7 @@ final class UpgradeCheck {
                                     "logical slot "
                                             + slot
                                             + " has no consumer, and pg_upgrade needs it consumed to the end",
-                                    "start the consumer, or drop the slot"));
+                                    "start the consumer; only if it is gone for good, drop the slot"));
         }
         Queries.column(
                         server,
@@ -334,9 +336,8 @@ final class UpgradeCheck {
         if (delayed) {
             return "its WAL replay is delayed or paused";
         }
-        try (Connection primary = Sql.open(source(instance, leaderUrl))) {
-            Sql.execute(
-                    primary,
+        try (RemoteSession primary = RemoteLogin.open(instance, source(instance, leaderUrl))) {
+            primary.rows(
                     "SELECT pg_read_binary_file('PG_VERSION', 0, 1, true), pg_ls_dir('pg_tblspc', false, false)");
             return "";
         } catch (SQLException e) {

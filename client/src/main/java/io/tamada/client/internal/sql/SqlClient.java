@@ -2,6 +2,7 @@ package io.tamada.client.internal.sql;
 
 import io.tamada.client.ClientException;
 import io.tamada.client.internal.UrlAddress;
+import io.tamada.dcs.zone.ZoneAliases;
 import io.tamada.ha.model.Errors;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -52,7 +53,8 @@ public record SqlClient(
 
     /// Opens a new connection, which the caller must close.
     public Connection connect(UrlAddress address) throws SQLException {
-        return DriverManager.getConnection(url(address), properties());
+        return ZoneAliases.untilAccepted(
+                () -> DriverManager.getConnection(url(address), properties()));
     }
 
     private String url(UrlAddress address) {

@@ -1,0 +1,18 @@
+package io.tamada.dcs.peer;
+
+/// The names of the observations in a status document that other members read.
+public final class MemberObservations {
+    /// An opaque text that changes with the server's access rules and the members' roles.
+    public static final String ACCESS_VERSION = "access_version";
+
+    /// When the agent last loaded its configuration.
+    public static final String CONFIGURED_AT = "configured_at";
+
+    /// The member's [Rehearsal]s, by the other member's name and the route.
+    public static final String REHEARSALS = "rehearsals";
+
+    /// The standbys of a primary that lack WAL and acknowledge nothing.
+    public static final String STALLED_STANDBYS = "stalled_standbys";
+
+    private MemberObservations() {}
+}

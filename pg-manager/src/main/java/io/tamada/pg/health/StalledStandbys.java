@@ -1,0 +1,45 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.WalSender;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Finds the standbys that lack WAL and acknowledge nothing. Behind a firewall that drops packets,
+/// both ends call such a connection `streaming` until their timeouts.
+final class StalledStandbys {
+    private static final Duration LIMIT = Duration.ofSeconds(5);
+
+    private record Position(String standby, Lsn flushed) {}
+
+    private Map<Position, Long> sinceNanos = Map.of();
+
+    /// Records a probe, and returns the application names of the stalled standbys.
+    List<String> update(LocalPostgres seen, long now) {
+        Map<Position, Long> behind = new HashMap<>();
+        Set<String> stalled = new TreeSet<>();
+        Set<String> sound = new HashSet<>();
+        if (seen instanceof LocalPostgres.Primary primary) {
+            for (WalSender sender : primary.server().senders()) {
+                Lsn flushed = sender.flush();
+                long since = now;
+                if (flushed != null && flushed.isBefore(primary.position())) {
+                    Position position = new Position(sender.applicationName(), flushed);
+                    since = sinceNanos.getOrDefault(position, now);
+                    behind.put(position, since);
+                }
+                (now - since >= LIMIT.toNanos() ? stalled : sound).add(sender.applicationName());
+            }
+        }
+        sinceNanos = behind;
+        // A standby that has reconnected may still have its old WAL sender.
+        stalled.removeAll(sound);
+        return List.copyOf(stalled);
+    }
+}

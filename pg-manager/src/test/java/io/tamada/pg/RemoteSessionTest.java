@@ -1,0 +1,97 @@
+package io.tamada.pg;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.pg.server.LibpqSession;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.sql.DriverSession;
+import io.tamada.pg.sql.RemoteSession;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.sql.WalStream;
+import io.tamada.pg.storage.SourceHistory;
+import io.tamada.pg.storage.WalSegment;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The JDBC driver and libpq's programs give the same results and the same errors.
+@Tag("integration")
+class RemoteSessionTest extends ServerFixture {
+    private static final int SEGMENT = 16 << 20;
+
+    private static RemoteSession open(TestServer server, boolean libpq, boolean replication)
+            throws SQLException {
+        PostgresInstance instance = server.site();
+        ServerAddress address = instance.localAddress(false);
+        Sql.Target target =
+                (replication
+                                ? SourceCheck.replication(instance, address)
+                                : SourceCheck.target(instance, address))
+                        .withTimeout(TestServer.PATIENCE);
+        return libpq ? LibpqSession.open(instance, target) : new DriverSession(Sql.open(target));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void bothReadRowsFilesAndWal(boolean libpq) throws Exception {
+        TestServer server = server("one");
+        server.bootstrap();
+        Lsn end = Lsn.parse(server.sql("SELECT pg_switch_wal()"));
+        Path wal = server.data().resolve("pg_wal");
+        Path file = wal.resolve(WalSegment.name(Timeline.of(1), end, SEGMENT));
+        byte[] segment = Files.readAllBytes(file);
+        Lsn start = Lsn.of(end.value() & -SEGMENT);
+        String history = "1\t0/3000000\tno recovery target\n\n2\t0/4000000\tbefore x\n";
+        Files.writeString(wal.resolve("00000003.history"), history);
+
+        try (RemoteSession session = open(server, libpq, false)) {
+            assertThat(session.rows("VALUES ('', NULL, true), (E'a|\\n' || chr(233), 'b', false)"))
+                    .extracting(RemoteSession.Row::values)
+                    .containsExactly(Arrays.asList("", null, "t"), List.of("a|\né", "b", "f"));
+            assertThat(session.rows("SELECT 1 WHERE false")).isEmpty();
+            assertThat(session.one("SELECT ''")).isEmpty();
+            assertThat(
+                            session.row(
+                                            "SELECT pg_read_binary_file('pg_wal/%s', 0, 1000000, false)"
+                                                    .formatted(file.getFileName()))
+                                    .bytes(0))
+                    .isEqualTo(Arrays.copyOf(segment, 1_000_000));
+            assertThatThrownBy(() -> session.rows("TABLE pg_authid"))
+                    .hasFieldOrPropertyWithValue("SQLState", "42501");
+        }
+        try (RemoteSession session = open(server, libpq, true)) {
+            assertThat(SourceHistory.read(session).systemId())
+                    .isEqualTo(server.sql("SELECT system_identifier FROM pg_control_system()"));
+            assertThat(SourceHistory.file(session, 3)).isEqualTo(history);
+            ByteBuffer copy = ByteBuffer.allocate(200_000);
+            assertThat(
+                            session.copyWal(
+                                    Timeline.of(1),
+                                    start.plus(4096),
+                                    copy.capacity(),
+                                    SEGMENT,
+                                    copy::put))
+                    .isTrue();
+            assertThat(copy.array()).isEqualTo(Arrays.copyOfRange(segment, 4096, 204_096));
+        }
+        Files.delete(file);
+        try (RemoteSession session = open(server, libpq, true)) {
+            assertThatThrownBy(() ->
+                            session.copyWal(Timeline.of(1), start, 1, SEGMENT, (_, _, _) -> {}))
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            e -> assertThat(WalStream.isGone(e)).as("%s", e).isTrue());
+        }
+    }
+}
