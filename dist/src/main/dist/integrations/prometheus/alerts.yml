@@ -111,7 +111,7 @@ groups:
           description: 'Run `tamadactl doctor {{ $labels.scope }}` to see the remedy.'
       - alert: FailoverAtRisk
         # Tamada only.
-        expr: max by (scope, code) (tamada_cluster_reason{code=~"dcs_voter_lost|certificate_expired|replication_login_refused"}) == 1
+        expr: max by (scope, code) (tamada_cluster_reason{code=~"dcs_voter_lost|certificate_expired|replication_login_refused|rewind_login_refused|peer_request_failed|connect_address_unusable|dcs_voter_unreachable"}) == 1
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -65,7 +65,12 @@ class DcsOutageTest {
                         "start the voters",
                         "pg0",
                         "unavailable, 0 of 2 members healthy")
-                .doesNotContain("Leader");
+                .doesNotContain("| Leader", "Leader:");
+    }
+
+    @Test
+    void theLastLeaderIsNotCalledAReplica() {
+        assertThat(bench.run("list").out()).containsPattern("pg0 .* Last Leader \\| unknown");
     }
 
     @Test

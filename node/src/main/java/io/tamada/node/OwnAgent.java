@@ -1,7 +1,7 @@
 package io.tamada.node;
 
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.dcs.Json;
+import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -10,7 +10,6 @@ import io.tamada.rest.MemberRelay;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 
 /// Detects whether the agent of this member is already running.
 final class OwnAgent {
@@ -27,9 +26,7 @@ final class OwnAgent {
             Peer self = new Peer(local.name(), url);
             return client.forward(self, "GET", "/patroni", null, Deadline.after(time, TIMEOUT))
                             instanceof MemberRelay.Reply.Answered answer
-                    && Json.parseObject(answer.text()).get("patroni") instanceof Map<?, ?> identity
-                    && local.name().value().equals(identity.get("name"))
-                    && local.scope().equals(identity.get("scope"));
+                    && MemberIdentity.ofStatus(answer.text()).is(local.scope(), local.name());
         } catch (IOException | IllegalArgumentException e) {
             return false;
         }

@@ -7,6 +7,7 @@ import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.model.Errors;
 import io.tamada.node.pooler.Poolers;
+import io.tamada.node.rehearsal.Rehearsals;
 import io.tamada.node.upgrade.UpgradablePostgres;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
@@ -47,6 +48,7 @@ final class RunningNode implements HostProgram {
     private final HaAgent agent;
     private final UpgradablePostgres postgres;
     private final SwappablePeers peers;
+    private final Rehearsals rehearsals;
     private final NodeHost host;
     private final ConfigRequests configs;
     private final NodeWiring.Reloaded reloaded;
@@ -84,6 +86,7 @@ final class RunningNode implements HostProgram {
         this.configs = configs;
         this.reloaded = reloaded;
         this.citus = citus;
+        rehearsals = new Rehearsals(agent, peers, live::section);
     }
 
     HaAgent agent() {
@@ -115,6 +118,7 @@ final class RunningNode implements HostProgram {
                                 Thread.ofVirtual()
                                         .name("tamada-close")
                                         .start(() -> end(code, parts)));
+        rehearsals.start();
         agent.start();
         host.ready();
     }
@@ -131,6 +135,7 @@ final class RunningNode implements HostProgram {
 
     /// Synchronized, so that a reload does not reopen anything.
     private synchronized void end(int code, List<AutoCloseable> parts) {
+        rehearsals.close();
         closeAll(parts);
         ended.complete(code == 0 && !hasArchivedAll() ? WAL_LEFT : code);
     }
@@ -275,6 +280,7 @@ final class RunningNode implements HostProgram {
                 .ifPresent(open -> LOG.log(System.Logger.Level.WARNING, open.toString()));
         live.use(next);
         peers.use(nextPeers);
+        rehearsals.reloaded();
         agent.reload(live.member(postgresSettings, restSettings));
     }
 
@@ -312,6 +318,7 @@ final class RunningNode implements HostProgram {
         PostgresManager manager = configs.server().manager();
         Map<String, Object> all =
                 new HashMap<>(manager == null ? Map.of() : manager.observations());
+        all.putAll(rehearsals.observations());
         String checking = postgres.checking();
         if (checking != null) {
             all.put("upgrade_check", checking);

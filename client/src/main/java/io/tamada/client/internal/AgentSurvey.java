@@ -4,26 +4,27 @@ import io.tamada.configuration.HostPort;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SystemId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles the state of a cluster from its agents, without the DCS.
 ///
 /// It starts at the addresses in the configuration, and takes the other members' addresses from the
-/// agent that responds. Roles and states come only from each member itself.
+/// agent that responds. Roles and states come only from each member itself. If none leads, the last
+/// leader is the one that this agent last saw in the DCS.
 final class AgentSurvey {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int REST_PORT = 8008;
@@ -45,12 +46,12 @@ final class AgentSurvey {
         }
 
         List<MemberStatus> seeds = seeds();
-        List<ConfigDocument> answers =
-                api.getAll(seeds, "patroni", TIMEOUT).stream().map(AgentSurvey::document).toList();
+        List<RestReply> answers = api.getAll(seeds, "patroni", TIMEOUT);
         Map<String, MemberStatus> known = new LinkedHashMap<>();
         for (int i = 0; i < seeds.size(); i++) {
-            if (isOfCluster(answers.get(i))
-                    && answers.get(i).at("patroni", "name") instanceof String name) {
+            MemberIdentity found = MemberIdentity.of(answers.get(i).report());
+            String name = found.name();
+            if (!name.isBlank() && found.is(cluster.name(), MemberName.of(name))) {
                 known.putIfAbsent(
                         name,
                         MemberStatus.builder(MemberName.of(name))
@@ -71,25 +72,21 @@ final class AgentSurvey {
 
     private GroupView assemble(List<MemberStatus> members, ClusterSettings dynamic) {
         ClusterView.Builder view = ClusterView.builder();
-        List<ConfigDocument> answers =
-                MemberFacts.concurrently(members, member -> get(member, "patroni"));
+        List<MemberReport> reports = MemberFacts.concurrently(members, this::report);
+        boolean led = reports.stream().anyMatch(AgentSurvey::leads);
         for (int i = 0; i < members.size(); i++) {
-            MemberStatus member = members.get(i);
-            ConfigDocument answer = answers.get(i);
-            if (!isOfCluster(answer)
-                    || !member.name().value().equals(answer.at("patroni", "name"))) {
-                view.member(member.toBuilder().state("unknown").build());
-                continue;
+            MemberStatus listed = members.get(i);
+            MemberReport report = reports.get(i);
+            MemberStatus reported = report.update(listed);
+            view.member(
+                    !led && listed.role().equals(GroupView.LAST_LEADER)
+                            ? reported.toBuilder().role(GroupView.LAST_LEADER).build()
+                            : reported);
+            if (leads(report)) {
+                view.leader(listed.name());
             }
-
-            MemberStatus reported = reported(member, answer);
-            view.member(reported);
-            MemberRole role = MemberRole.of(Objects.toString(answer.at("role"), "")).orElse(null);
-            if (reported.isRunning()
-                    && (role == MemberRole.PRIMARY || role == MemberRole.STANDBY_LEADER)) {
-                view.leader(member.name());
-            }
-            if (answer.at("database_system_identifier") instanceof String id && !id.isBlank()) {
+            String id = MemberIdentity.of(report).systemId();
+            if (!id.isBlank()) {
                 view.initialized(new SystemId(id));
             }
         }
@@ -97,23 +94,16 @@ final class AgentSurvey {
                 cluster.isCitus() ? settings.citusGroup() : null, view.build(), dynamic, false);
     }
 
-    private static MemberStatus reported(MemberStatus member, ConfigDocument answer) {
-        MemberFacts facts = new MemberFacts(member, answer.root(), null, null);
-        MemberReport report = facts.report();
-        MemberStatus.Builder status =
-                member.toBuilder()
-                        .state(facts.state())
-                        .role(Objects.toString(answer.at("role"), ""))
-                        .replicationState(
-                                answer.at("replication_state") instanceof String text ? text : null)
-                        .extra(answer.section("tamada"));
-        if (report.answer() instanceof PeerAnswer.Answered server) {
-            status.timeline(server.timeline())
-                    .tags(server.tags())
-                    .received(facts.position())
-                    .replayed(facts.replayed());
-        }
-        return status.build();
+    private MemberReport report(MemberStatus member) {
+        MemberReport report = api.call(member, "GET", "patroni", null, TIMEOUT).report();
+        return MemberIdentity.of(report).is(cluster.name(), member.name())
+                ? report
+                : MemberReport.unreachable("it has not responded");
+    }
+
+    private static boolean leads(MemberReport report) {
+        return report.state().equals(PostgresState.RUNNING.text())
+                && (report.has(MemberRole.PRIMARY) || report.has(MemberRole.STANDBY_LEADER));
     }
 
     private static void addListed(@Nullable Object listed, Map<String, MemberStatus> known) {
@@ -128,6 +118,9 @@ final class AgentSurvey {
             if (member.get("host") instanceof String host) {
                 status.connUrl(
                         "postgres://" + bracketed(host) + ":" + member.get("port") + "/postgres");
+            }
+            if (String.valueOf(member.get("role")).endsWith("leader")) {
+                status.role(GroupView.LAST_LEADER);
             }
             known.put(name, status.build());
         }
@@ -167,10 +160,6 @@ final class AgentSurvey {
 
     private static String bracketed(String host) {
         return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
-    }
-
-    private boolean isOfCluster(ConfigDocument status) {
-        return cluster.name().equals(status.at("patroni", "scope"));
     }
 
     private ConfigDocument get(MemberStatus member, String path) {

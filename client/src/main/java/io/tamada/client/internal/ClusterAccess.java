@@ -57,15 +57,7 @@ public record ClusterAccess(
     }
 
     private List<MemberReport> reports(List<MemberStatus> members, String path) {
-        return api.getAll(members, path, REPORT_TIMEOUT).stream()
-                .map(ClusterAccess::report)
-                .toList();
-    }
-
-    private static MemberReport report(RestReply reply) {
-        return reply instanceof RestReply.Answered(_, String body)
-                ? MemberReport.parse(body)
-                : MemberReport.unreachable(reply.details());
+        return api.getAll(members, path, REPORT_TIMEOUT).stream().map(RestReply::report).toList();
     }
 
     /// Polls until a condition holds.

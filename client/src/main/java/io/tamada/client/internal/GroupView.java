@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public record GroupView(
         @Nullable Integer group, ClusterView view, ClusterSettings settings, boolean fromDcs) {
 
+    /// Without the DCS, the role of the member that last held the leader key, if nobody leads now.
+    static final String LAST_LEADER = "last_leader";
+
     static GroupView of(@Nullable Integer group, ClusterView view) {
         ConfigDocument config =
                 view.config() == null ? ConfigDocument.EMPTY : view.config().value();
@@ -46,10 +49,17 @@ public record GroupView(
         return view.leader().isHeldBy(member.name());
     }
 
-    /// The role as `GET /cluster` names it.
+    /// The role as `GET /cluster` names it. Without the DCS, it may also be [#LAST_LEADER] or
+    /// `unknown`.
     public String role(MemberStatus member) {
         if (isLeader(member)) {
             return settings.isStandbyCluster() ? "standby_leader" : "leader";
+        }
+        if (!fromDcs && member.role().equals(LAST_LEADER)) {
+            return LAST_LEADER;
+        }
+        if (!fromDcs && member.role().isEmpty()) {
+            return "unknown";
         }
         if (!view.sync().value().lists(member.name())) {
             return "replica";

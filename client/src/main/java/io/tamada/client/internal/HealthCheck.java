@@ -6,6 +6,7 @@ import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.FailoverOutlook;
 import io.tamada.dcs.health.HealthReasons;
+import io.tamada.dcs.peer.ClockSkew;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Errors;
@@ -38,9 +39,6 @@ public record HealthCheck(
 
     /// Many reads must fit into one lease renewal interval.
     private static final Duration SLOW_STORE = Duration.ofMillis(250);
-
-    /// Schedules, logs and backups compare the timestamps of different hosts.
-    private static final Duration SKEW_MAX = Duration.ofSeconds(1);
 
     private static final long SLOT_KEEPS_MAX = 1L << 30;
 
@@ -175,7 +173,7 @@ public record HealthCheck(
         MemberStatus m = facts.member();
         int before = found.size();
 
-        if (facts.isUnfenced()) {
+        if (facts.report().isUnfenced()) {
             found.add(
                     Verdict.warning(
                             facts.name(),
@@ -232,7 +230,7 @@ public record HealthCheck(
                                         "slot " + name,
                                         "retains %s of WAL on the leader"
                                                 .formatted(Sizes.text(kept)),
-                                        "let its consumer catch up, or drop it: select pg_drop_replication_slot('"
+                                        "let its consumer catch up; only if it is gone for good, drop the slot: select pg_drop_replication_slot('"
                                                 + name
                                                 + "')"));
                     }
@@ -258,7 +256,7 @@ public record HealthCheck(
                                 offsets.get(ordered.getLast()),
                                 apart.toMillis() / 1000.0);
         found.add(
-                apart.compareTo(SKEW_MAX) > 0
+                apart.compareTo(ClockSkew.LIMIT) > 0
                         ? Verdict.warning(
                                 "clocks",
                                 says + "; scheduled operations will run at different times",
@@ -270,7 +268,10 @@ public record HealthCheck(
         mixed("agents", MemberFacts::agent, found);
         mixed(
                 "PostgreSQL versions",
-                m -> m.postgres() == 0 ? null : MemberFacts.dotted(m.postgres()),
+                m ->
+                        m.report().serverVersion() == 0
+                                ? null
+                                : MemberFacts.dotted(m.report().serverVersion()),
                 found);
     }
 

@@ -128,9 +128,9 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     /// Patroni would ignore the limit.
     private void requireTamada(MemberFacts leader) {
         if (!leader.answered()) {
-            throw new InvalidRequest("The leader is unreachable: " + leader.problem());
+            throw new InvalidRequest("The leader is unreachable: " + leader.report().problem());
         }
-        if (!leader.isTamada()) {
+        if (!leader.report().isTamada()) {
             throw new InvalidRequest(
                     "%s: the leader %s runs %s, which does not support it"
                             .formatted(

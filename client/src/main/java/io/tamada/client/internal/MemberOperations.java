@@ -6,6 +6,7 @@ import io.tamada.client.RestartOptions;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
@@ -110,7 +111,7 @@ public record MemberOperations(ClusterAccess access) {
                 break;
             }
             if (entry.restartedPrimary() != null) {
-                awaitReplay(member, access.facts(entry.restartedPrimary()).position());
+                awaitReplay(member, access.facts(entry.restartedPrimary()).report().position());
             }
             OperationResult one = restart(member, request);
             access.progress().step(one.message());
@@ -136,10 +137,10 @@ public record MemberOperations(ClusterAccess access) {
     }
 
     private boolean mayBeDown(MemberStatus member, Outcome restart) {
-        String state = access.facts(member).state();
-        return state.isEmpty()
+        MemberReport report = access.facts(member).report();
+        return report.problem() != null
                 ? restart == Outcome.UNKNOWN
-                : member.isRunning() && !state.equals(PostgresState.RUNNING.text());
+                : member.isRunning() && !report.state().equals(PostgresState.RUNNING.text());
     }
 
     /// A standby learns from the WAL that its primary has lowered a parameter. Restarted earlier,
@@ -151,7 +152,11 @@ public record MemberOperations(ClusterAccess access) {
                                 "Waiting until " + standby.name() + " has replayed the change",
                                 REPLAY_TIMEOUT,
                                 Duration.ofSeconds(1),
-                                () -> !access.facts(standby).replayed().isBefore(position));
+                                () ->
+                                        !access.facts(standby)
+                                                .report()
+                                                .replayed()
+                                                .isBefore(position));
     }
 
     public OperationResult cancelRestart(MemberStatus member) {

@@ -64,8 +64,11 @@ public record Reinitialization(ClusterAccess access) {
             }
             List<String> works = new ArrayList<>();
             for (MemberFacts facts : access.facts(waiting)) {
-                String state = facts.state();
-                works.add(facts.name() + ": " + (facts.work() == null ? state : facts.work()));
+                String state = facts.report().state();
+                works.add(
+                        facts.name()
+                                + ": "
+                                + (facts.report().work() == null ? state : facts.report().work()));
                 OperationResult end =
                         courses.computeIfAbsent(facts.member(), _ -> new Course()).end(facts, poll);
                 if (end != null) {
@@ -99,8 +102,8 @@ public record Reinitialization(ClusterAccess access) {
 
         /// Returns null while the operation goes on.
         @Nullable OperationResult end(MemberFacts facts, int poll) {
-            String state = facts.state();
-            if (state.isEmpty()) {
+            String state = facts.report().state();
+            if (!facts.answered()) {
                 interrupted = true;
                 return ++silentPolls < SILENT_POLLS_MAX
                         ? null
@@ -116,10 +119,13 @@ public record Reinitialization(ClusterAccess access) {
                 return null;
             }
             // A member whose clone failed also returns to running, with its old data.
-            if (facts.alarms().stream().anyMatch(a -> a.is(AlarmCode.REINIT_FAILED))) {
+            if (facts.report().alarms().stream().anyMatch(a -> a.is(AlarmCode.REINIT_FAILED))) {
                 return new OperationResult(
                         Outcome.REFUSED,
-                        "Failed: reinitialize for member " + facts.name() + ": " + facts.alarm());
+                        "Failed: reinitialize for member "
+                                + facts.name()
+                                + ": "
+                                + facts.report().alarm());
             }
             return interrupted
                     ? unknown(

@@ -1,5 +1,7 @@
 package io.tamada.client.internal;
 
+import io.tamada.dcs.health.MemberReport;
+
 /// The result of a request to a member.
 public sealed interface RestReply {
 
@@ -31,5 +33,12 @@ public sealed interface RestReply {
             case Unreachable(String problem) -> problem;
             case NoResponse(String problem) -> problem;
         };
+    }
+
+    /// Reads the response as a status document.
+    default MemberReport report() {
+        return this instanceof Answered(_, String body)
+                ? MemberReport.parse(body)
+                : MemberReport.unreachable(details());
     }
 }

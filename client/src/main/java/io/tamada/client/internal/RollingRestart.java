@@ -31,7 +31,8 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         for (MemberFacts facts : access.facts(view.members())) {
             if (!facts.answered()) {
                 throw new InvalidRequest(
-                        "Member %s is unreachable: %s".formatted(facts.name(), facts.problem()));
+                        "Member %s is unreachable: %s"
+                                .formatted(facts.name(), facts.report().problem()));
             }
             if (options.all() || needsRestart(facts)) {
                 needed.add(facts.member());
@@ -43,9 +44,10 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
     private boolean needsRestart(MemberFacts facts) {
         String version = options.olderThan();
         return facts.member().isRestartPending()
-                || facts.flag("pending_restart")
-                || (version != null && facts.postgres() < MemberFacts.versionNumber(version))
-                || (facts.isTamada() && isOutdated(facts.member()));
+                || facts.report().flag("pending_restart")
+                || (version != null
+                        && facts.report().serverVersion() < MemberFacts.versionNumber(version))
+                || (facts.report().isTamada() && isOutdated(facts.member()));
     }
 
     private boolean isOutdated(MemberStatus member) {
@@ -136,7 +138,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
     /// replayed it.
     private boolean awaitCaughtUp(MemberStatus standby) {
         MemberStatus leader = access.dcs().read().leader();
-        Lsn end = leader == null ? Lsn.ZERO : access.facts(leader).position();
+        Lsn end = leader == null ? Lsn.ZERO : access.facts(leader).report().position();
         return access.await(
                 "Waiting until " + standby.name() + " streams and has caught up",
                 options.timeout(),
@@ -145,15 +147,12 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
                     MemberFacts facts = access.facts(standby);
                     boolean follows =
                             standby.tags().noStream()
-                                    || ("streaming"
-                                                    .equals(
-                                                            facts.document()
-                                                                    .get("replication_state"))
+                                    || ("streaming".equals(facts.report().replicationState())
                                             && !(standby.tags().noFailover()
-                                                            ? facts.position()
-                                                            : facts.replayed())
+                                                            ? facts.report().position()
+                                                            : facts.report().replayed())
                                                     .isBefore(end));
-                    return facts.state().equals(PostgresState.RUNNING.text()) && follows;
+                    return facts.report().state().equals(PostgresState.RUNNING.text()) && follows;
                 });
     }
 

@@ -88,13 +88,13 @@ record SwitchoverDryRun(
             found.add(
                     Verdict.problem(
                             name,
-                            "the leader is unreachable: " + leader.problem(),
+                            "the leader is unreachable: " + leader.report().problem(),
                             "check that its agent is running"));
-        } else if (leader.task() != null) {
+        } else if (leader.report().task() != null) {
             found.add(
                     Verdict.problem(
                             name,
-                            "a task is running: " + leader.task(),
+                            "a task is running: " + leader.report().task(),
                             "wait until the task has finished"));
         }
         if (view.settings().paused() && candidate == null) {
@@ -109,7 +109,7 @@ record SwitchoverDryRun(
                     Verdict.warning(
                             name,
                             "another request is pending and would be replaced",
-                            "tamadactl flush CLUSTER switchover"));
+                            "tamadactl flush switchover"));
         }
         if (found.size() == before) {
             found.add(Verdict.ok(name, "is the leader and has no running task"));
@@ -136,7 +136,7 @@ record SwitchoverDryRun(
         List<Objection> objections =
                 rules.objections(facts.member().name(), facts.report().answer());
         if (objections.isEmpty()) {
-            long lag = Math.max(0, end().minus(facts.position()));
+            long lag = Math.max(0, end().minus(facts.report().position()));
             return Verdict.ok(
                     facts.name(),
                     "streaming; replication lag is %s, the maximum is %s"
@@ -168,12 +168,14 @@ record SwitchoverDryRun(
     }
 
     private Lsn end() {
-        return leader.position().isZero() ? view.view().status().optime() : leader.position();
+        return leader.report().position().isZero()
+                ? view.view().status().optime()
+                : leader.report().position();
     }
 
     private Duration gap(MemberFacts successor) {
-        long lag = Math.max(0, end().minus(successor.position()));
-        return (leader.isTamada() ? TAMADA_GAP : PATRONI_GAP)
+        long lag = Math.max(0, end().minus(successor.report().position()));
+        return (leader.report().isTamada() ? TAMADA_GAP : PATRONI_GAP)
                 .plus(dcsLatency.multipliedBy(STORE_WRITES))
                 .plusMillis(lag * 1000 / BYTES_PER_SECOND);
     }

@@ -37,10 +37,22 @@ public final class Footer {
     /// A pause has Patroni's line.
     private static List<String> health(ClusterHealth health) {
         List<String> lines = new ArrayList<>(List.of("Health: " + verdict(health)));
-        health.reasons().stream()
-                .filter(reason -> !reason.alarm().is(HealthReasons.PAUSED))
-                .forEach(reason -> lines.add(line(reason)));
+        health.causes()
+                .forEach((cause, consequences) -> {
+                    if (!cause.alarm().is(HealthReasons.PAUSED)) {
+                        lines.add(line(cause));
+                        consequences.forEach(reason -> lines.add(consequence(reason)));
+                    }
+                });
         return lines;
+    }
+
+    /// The remedy is that of the cause, unless a member knows a way around it.
+    private static String consequence(ClusterHealth.Reason reason) {
+        return "  - "
+                + reason.about()
+                + ": "
+                + (reason.raised() ? reason.alarm().text() : reason.alarm().message());
     }
 
     static String line(ClusterHealth.Reason reason) {

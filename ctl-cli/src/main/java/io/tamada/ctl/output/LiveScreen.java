@@ -112,17 +112,17 @@ public final class LiveScreen {
         Lsn end =
                 facts.stream()
                         .filter(f -> sample.isLeader(f.member()))
-                        .map(MemberFacts::position)
+                        .map(member -> member.report().position())
                         .findFirst()
                         .orElse(Lsn.ZERO);
         lags.keySet().retainAll(facts.stream().map(MemberFacts::name).toList());
         for (MemberFacts each : facts) {
             if (sample.isLeader(each.member())) {
                 lags.remove(each.name());
-            } else if (!end.isZero() && !each.position().isZero()) {
+            } else if (!end.isZero() && !each.report().position().isZero()) {
                 Deque<Long> samples =
                         lags.computeIfAbsent(each.name(), _ -> new ArrayDeque<>(SAMPLES_MAX));
-                samples.addLast(Math.max(0, end.minus(each.position())));
+                samples.addLast(Math.max(0, end.minus(each.report().position())));
                 if (samples.size() > SAMPLES_MAX) {
                     samples.removeFirst();
                 }
@@ -151,9 +151,12 @@ public final class LiveScreen {
             lags.forEach((name, samples) -> out.append(lag(name, samples)));
         }
         members.stream()
-                .filter(m -> m.work() != null)
+                .filter(m -> m.report().work() != null)
                 .forEach(m ->
-                        out.append('\n').append(m.name()).append(" is busy: ").append(m.work()));
+                        out.append('\n')
+                                .append(m.name())
+                                .append(" is busy: ")
+                                .append(m.report().work()));
         out.append("\nRecent changes\n");
         news.forEach(line -> out.append("  ").append(line).append('\n'));
         return out.toString();

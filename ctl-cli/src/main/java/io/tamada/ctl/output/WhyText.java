@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// The one-screen output of `why`.
@@ -82,9 +83,14 @@ public record WhyText(ClusterJournal journal, ClusterHealth health, ZoneId zone)
     /// The first reason about each member and about the cluster; `list` has all.
     private List<String> reasons(Predicate<ClusterHealth.Reason> wanted) {
         Map<String, String> first = new LinkedHashMap<>();
-        // What a member raises itself is usually the cause of the rest.
+        Set<ClusterHealth.Reason> causes = health.causes().keySet();
+        // What a member raises itself says most.
         for (ClusterHealth.Reason reason :
-                health.reasons().stream().sorted(Comparator.comparing(r -> !r.raised())).toList()) {
+                health.reasons().stream()
+                        .sorted(
+                                Comparator.comparing((ClusterHealth.Reason r) -> !r.raised())
+                                        .thenComparing(r -> !causes.contains(r)))
+                        .toList()) {
             if (wanted.test(reason) && !reason.alarm().is(HealthReasons.PAUSED)) {
                 first.putIfAbsent(reason.about(), Footer.line(reason));
             }

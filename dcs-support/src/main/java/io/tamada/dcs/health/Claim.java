@@ -1,6 +1,7 @@
 package io.tamada.dcs.health;
 
 import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A statement of the verdict, with the observation that it rests on.
@@ -33,30 +35,31 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                                         facts,
                                         "commits_complete",
                                         "pg_stat_replication and pg_stat_activity",
-                                        "commits_blocked",
-                                        "commits_waiting"),
+                                        AlarmCode.COMMITS_BLOCKED,
+                                        AlarmCode.COMMITS_WAITING),
                                 checked(
                                         health,
                                         facts,
                                         "no_archive_backlog",
                                         "pg_stat_archiver and archive_status",
-                                        "archiving_failed",
-                                        "wal_not_archived",
-                                        "archive_incomplete",
-                                        "timeline_gap",
-                                        "foreign_timeline"),
+                                        AlarmCode.ARCHIVING_FAILED,
+                                        AlarmCode.WAL_NOT_ARCHIVED,
+                                        AlarmCode.ARCHIVE_INCOMPLETE,
+                                        AlarmCode.TIMELINE_GAP,
+                                        AlarmCode.FOREIGN_TIMELINE),
                                 checked(
                                         health,
                                         facts,
                                         "no_slot_backlog",
                                         "pg_replication_slots",
-                                        "slot_retains_wal"),
+                                        AlarmCode.SLOT_RETAINS_WAL),
                                 checked(
                                         health,
                                         facts,
                                         "no_expired_certificate",
                                         "the served and the configured certificates",
-                                        "certificate_expired")));
+                                        AlarmCode.CERTIFICATE_EXPIRED),
+                                new RehearsedRoutes(facts).claim()));
         MemberName leader = facts.view().leaderName();
         String site = leader == null ? null : Sites.of(facts.view(), leader);
         if (site != null && !facts.settings().isStandbyCluster()) {
@@ -220,9 +223,13 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
 
     /// @param alarms the codes that refute the claim; the first is also the name of its check
     private static Claim checked(
-            ClusterHealth health, HealthFacts facts, String id, String source, String... alarms) {
+            ClusterHealth health,
+            HealthFacts facts,
+            String id,
+            String source,
+            AlarmCode... alarms) {
         for (ClusterHealth.Reason reason : health.reasons()) {
-            if (List.of(alarms).contains(reason.alarm().code())) {
+            if (Stream.of(alarms).anyMatch(reason.alarm()::is)) {
                 return new Claim(id, false, reason.about() + ": " + reason.alarm().message());
             }
         }
@@ -231,7 +238,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
         }
         List<String> silent =
                 facts.view().members().keySet().stream()
-                        .filter(name -> !facts.report(name).hasChecked(alarms[0]))
+                        .filter(name -> !facts.report(name).hasChecked(alarms[0].id()))
                         .map(MemberName::value)
                         .toList();
         return silent.isEmpty()

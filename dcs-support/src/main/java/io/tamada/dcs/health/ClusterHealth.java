@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberName;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,6 +88,21 @@ public record ClusterHealth(
                 reasons);
     }
 
+    /// Returns the reasons that follow from no other, each with those that probably follow from it.
+    /// The groups with a critical reason come first.
+    public Map<Reason, List<Reason>> causes() {
+        Causes causes = new Causes(this);
+        Map<Reason, List<Reason>> groups = new LinkedHashMap<>();
+        for (Reason reason : reasons) {
+            Reason root = causes.root(reason);
+            List<Reason> consequences = groups.computeIfAbsent(root, _ -> new ArrayList<>());
+            if (!root.equals(reason)) {
+                consequences.add(reason);
+            }
+        }
+        return groups;
+    }
+
     /// Whether no reason concerns this member.
     public boolean isHealthy(String member) {
         return reasons.stream().noneMatch(r -> member.equals(r.member()));
@@ -112,14 +128,18 @@ public record ClusterHealth(
         out.put("healthy_members", members.stream().filter(this::isHealthy).toList());
         out.put("missing", missing);
         out.put("failover", failover.document());
-        out.put("reasons", reasons.stream().map(ClusterHealth::document).toList());
+        out.put("reasons", reasons.stream().map(this::document).toList());
         return out;
     }
 
-    private static Map<String, @Nullable Object> document(Reason reason) {
+    private Map<String, @Nullable Object> document(Reason reason) {
         Map<String, @Nullable Object> out = new LinkedHashMap<>();
         out.put("member", reason.member());
         out.putAll(reason.alarm().document());
+        Reason root = new Causes(this).root(reason);
+        if (!root.equals(reason)) {
+            out.put("cause", reasons.indexOf(root));
+        }
         return out;
     }
 }

@@ -1,9 +1,11 @@
 package io.tamada.dcs.health;
 
+import io.tamada.dcs.peer.Rehearsal.Route;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection;
 import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PeerAnswer.Answered;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,9 @@ public record FailoverOutlook(
         boolean mayLoseCommits,
         String obstacle,
         Map<String, List<Objection>> objections) {
+
+    private static final String NOT_REHEARSED =
+            "the requests of an election have not been tried yet";
 
     public FailoverOutlook {
         candidates = List.copyOf(candidates);
@@ -50,10 +56,15 @@ public record FailoverOutlook(
         return isPossible() ? candidates.getFirst() : null;
     }
 
+    boolean awaitsRehearsal() {
+        return obstacle.equals(NOT_REHEARSED);
+    }
+
     /// Returns the outlook as one sentence, without a full stop.
     public String sentence() {
         if (!isPossible()) {
-            return "A failover would fail: " + obstacle;
+            return (awaitsRehearsal() ? "A failover may fail: " : "A failover would fail: ")
+                    + obstacle;
         }
         List<String> others = candidates.subList(1, candidates.size());
         return "A failover would promote %s%s and %s"
@@ -80,6 +91,7 @@ public record FailoverOutlook(
                     (o.reason() == Reason.NO_WAL && serving == null)
                             || (o.reason() == Reason.NOT_SYNCHRONOUS && rules.needsQuorum())
                             || (o.reason() == Reason.NOT_IN_FAILSAFE
+                                    && rules.isSynchronous()
                                     && joinsUnlisted(facts, name)));
             objections.put(name.value(), List.copyOf(found));
             if (found.isEmpty() && answer instanceof Answered a) {
@@ -103,6 +115,9 @@ public record FailoverOutlook(
         if (obstacle.isEmpty() && voters != null && !dcs.isProven()) {
             obstacle = dcs.observation();
         }
+        if (obstacle.isEmpty()) {
+            obstacle = ofRoutes(facts, rules, eligible.keySet());
+        }
         if (!obstacle.isEmpty()) {
             return new FailoverOutlook(
                     List.of(), !facts.settings().isStandbyCluster(), obstacle, objections);
@@ -120,8 +135,7 @@ public record FailoverOutlook(
     /// A member that `/sync` names joins the race when no listed member can be running as a
     /// primary.
     private static boolean joinsUnlisted(HealthFacts facts, MemberName name) {
-        return facts.eligibility().isSynchronous()
-                && facts.view().sync().value().includes(name)
+        return facts.view().sync().value().includes(name)
                 && Candidates.failsafePeers(facts.view(), name).stream()
                         .allMatch(peer ->
                                 facts.report(peer.name()).answer() instanceof Answered a
@@ -165,10 +179,61 @@ public record FailoverOutlook(
         if (!facts.dcsReachable() || !facts.inFailsafe().isEmpty()) {
             return "the DCS is unreachable";
         }
+        return ofElection(facts, rules, (_, _) -> true);
+    }
+
+    /// Removes the candidates whose requests fail too often to win.
+    ///
+    /// @return what the rehearsals have against a failover; empty if nothing
+    private static String ofRoutes(HealthFacts facts, Eligibility rules, Set<String> eligible) {
+        RehearsedRoutes routes = new RehearsedRoutes(facts);
+        eligible.removeIf(name ->
+                !ofElection(
+                                facts,
+                                rules,
+                                (to, route) -> !routes.fails(MemberName.of(name), to, route))
+                        .isEmpty());
+        if (eligible.isEmpty()) {
+            return "the requests between the standbys fail, so none would get enough votes";
+        }
+        if (survivors(facts).stream()
+                .allMatch(name ->
+                        facts.report(name).alarms().stream()
+                                .anyMatch(alarm -> alarm.is(AlarmCode.DCS_VOTER_UNREACHABLE)))) {
+            return "no standby can connect to all voters of the DCS";
+        }
+        List<MemberName> candidates = eligible.stream().map(MemberName::of).toList();
+        for (MemberName candidate : candidates) {
+            List<MemberName> others =
+                    survivors(facts).stream()
+                            .filter(name ->
+                                    !name.equals(candidate) && !facts.report(name).tags().noSync())
+                            .toList();
+            if (rules.isSynchronous()
+                    && facts.settings().replication().isStrict()
+                    && !others.isEmpty()
+                    && others.stream()
+                            .allMatch(other -> routes.fails(other, candidate, Route.REPLICATION))) {
+                return "if %s were promoted, no standby could connect to it, and commits would block"
+                        .formatted(candidate);
+            }
+        }
+        return candidates.stream().allMatch(routes::awaitsRequests) ? NOT_REHEARSED : "";
+    }
+
+    private static List<MemberName> survivors(HealthFacts facts) {
+        return facts.view().members().keySet().stream()
+                .filter(name -> !facts.view().leader().isHeldBy(name))
+                .toList();
+    }
+
+    /// Returns why a candidate would get too few responses; empty if it would get enough.
+    ///
+    /// @param reaches whether its request would reach a member
+    private static String ofElection(
+            HealthFacts facts, Eligibility rules, BiPredicate<MemberName, Route> reaches) {
         List<MemberName> survivors =
-                facts.view().members().keySet().stream()
-                        .filter(name -> !facts.view().leader().isHeldBy(name))
-                        .toList();
+                survivors(facts).stream().filter(name -> reaches.test(name, Route.STATUS)).toList();
         var sync = facts.view().sync().value();
         long voters =
                 survivors.stream()
@@ -184,7 +249,10 @@ public record FailoverOutlook(
         FailsafeList list = facts.view().failsafe().value();
         long votes =
                 survivors.stream()
-                        .filter(name -> list.includes(name) && facts.report(name).problem() == null)
+                        .filter(name ->
+                                list.includes(name)
+                                        && reaches.test(name, Route.FAILSAFE)
+                                        && facts.report(name).problem() == null)
                         .count();
         return list.needsVotes() && votes < list.majority()
                 ? "fewer than a majority of the failsafe members would remain"

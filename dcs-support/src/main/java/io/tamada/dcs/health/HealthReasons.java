@@ -10,6 +10,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Values;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,13 +43,17 @@ public final class HealthReasons {
     static final AlarmCode LAGGING = AlarmCode.warning("replication_lag");
     static final AlarmCode NOT_PROMOTABLE = AlarmCode.warning("promotion_obstacle");
 
+    static final AlarmCode NOT_REHEARSED = AlarmCode.warning("not_rehearsed");
+
     private final HealthFacts facts;
+    private final Advice advice;
     private final Eligibility rules;
     private final @Nullable MemberName serving;
     private final List<Reason> found = new ArrayList<>();
 
     private HealthReasons(HealthFacts facts) {
         this.facts = facts;
+        this.advice = new Advice(facts);
         this.rules = facts.eligibility();
         this.serving = facts.serving();
     }
@@ -59,6 +64,7 @@ public final class HealthReasons {
         reasons.leadership();
         reasons.synchronous();
         facts.members().forEach(reasons::member);
+        reasons.found.addAll(new RehearsedRoutes(facts).reasons());
         facts.missing().forEach(reasons::missing);
         if (voters instanceof StoreServers.Listing.Seen(var all)) {
             all.stream().filter(voter -> !voter.heard()).forEach(reasons::lost);
@@ -78,13 +84,13 @@ public final class HealthReasons {
                     "restore access to the DCS");
         }
         if (holder == null && (facts.dcsReachable() || serving == null)) {
-            add(null, AlarmCode.NO_LEADER, "there is no leader", command("why"));
+            add(null, AlarmCode.NO_LEADER, "there is no leader", advice.command("why"));
         } else if (holder != null && serving == null) {
             add(
                     null,
                     LEADER_DOWN,
                     holder + " holds the leader key, but is not seen to serve as the leader",
-                    command("why"));
+                    advice.command("why"));
         }
         List<MemberName> leading = facts.leading();
         if (leading.size() > 1) {
@@ -102,26 +108,42 @@ public final class HealthReasons {
                     "restore access to the DCS");
         }
         if (facts.settings().paused()) {
-            add(null, PAUSED, "paused; automatic failover is disabled", command("resume"));
+            add(null, PAUSED, "paused; automatic failover is disabled", advice.command("resume"));
         }
     }
 
     private void synchronous() {
         ReplicationMode mode = facts.settings().replication();
-        long available =
+        MemberName leader = serving;
+        if (leader == null || !facts.dcsReachable()) {
+            return;
+        }
+        List<MemberStatus> listed =
                 facts.members().stream()
-                        .filter(m ->
-                                facts.view().sync().value().lists(m.name())
-                                        && Eligibility.receivesWal(m))
+                        .filter(m -> facts.view().sync().value().lists(m.name()))
+                        .toList();
+        List<MemberStatus> stalled =
+                listed.stream().filter(m -> facts.report(leader).seesStalled(m.name())).toList();
+        long available =
+                listed.stream()
+                        .filter(m -> Eligibility.receivesWal(m) && !stalled.contains(m))
                         .count();
 
-        if (serving == null || !facts.dcsReachable() || available >= mode.wanted()) {
+        if (available >= mode.wanted()) {
             return;
         }
         String message =
                 "%d of %d synchronous standbys are available".formatted(available, mode.wanted());
-        String remedy = "check that the replicas receive WAL: " + command("list");
-        if (available == 0 && mode.isStrict()) {
+        String remedy = "check that the replicas receive WAL: " + advice.command("list");
+        if (available == 0 && !stalled.isEmpty()) {
+            add(
+                    null,
+                    AlarmCode.COMMITS_BLOCKED,
+                    "commits are blocked: the synchronous standbys are connected, but acknowledge nothing",
+                    "check their disks, and the network and the firewall of "
+                            + leader
+                            + advice.ifCutOff(leader));
+        } else if (available == 0 && mode.isStrict()) {
             add(null, AlarmCode.COMMITS_BLOCKED, message + "; commits are blocked", remedy);
         } else {
             add(null, FEW_SYNC_STANDBYS, message, remedy);
@@ -137,7 +159,8 @@ public final class HealthReasons {
                     name,
                     UNREACHABLE,
                     "the REST API is unreachable: " + report.problem(),
-                    "check that its agent is up, and check restapi.connect_address");
+                    "check that its agent is up, and check restapi.connect_address and its firewall"
+                            + advice.ifCutOff(name));
         } else if (!HealthFacts.isRunning(report)) {
             // The standby that an upgrade holds back is stopped on purpose.
             if (facts.alarms(member).stream()
@@ -195,12 +218,16 @@ public final class HealthReasons {
                 null,
                 VOTER_LOST,
                 "DCS server " + voter.address() + " is unreachable",
-                "start that member, or remove it: tamadactl remove-store-server "
-                        + voter.address());
+                "start it, or check its firewall; only if it is gone for good, remove it: tamadactl remove-store-server "
+                        + Values.shellWord(voter.address())
+                        + " "
+                        + Values.shellWord(facts.cluster()));
     }
 
     private void missing(String name) {
-        String remedy = "start it, or remove it: %s %s".formatted(command("remove-member"), name);
+        String remedy =
+                "start it; only if it is gone for good, remove it: "
+                        + advice.command("remove-member", name);
         found.add(
                 new Reason(
                         name,
@@ -210,7 +237,9 @@ public final class HealthReasons {
 
     /// A pause and an unreachable DCS are reasons of their own.
     private void succession(FailoverOutlook failover, boolean tooFewVoters) {
-        if (!failover.isPossible()
+        if (failover.awaitsRehearsal()) {
+            add(null, NOT_REHEARSED, failover.obstacle(), "wait a few seconds");
+        } else if (!failover.isPossible()
                 && !facts.settings().paused()
                 && facts.dcsReachable()
                 && facts.inFailsafe().isEmpty()) {
@@ -233,10 +262,6 @@ public final class HealthReasons {
     }
 
     private String why(MemberName member) {
-        return command("why") + " --member " + member;
-    }
-
-    private String command(String name) {
-        return "tamadactl " + name + " " + facts.cluster();
+        return advice.command("why", "--member", member);
     }
 }

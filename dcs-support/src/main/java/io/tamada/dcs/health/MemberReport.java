@@ -2,7 +2,10 @@ package io.tamada.dcs.health;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -14,6 +17,7 @@ import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Values;
 import io.tamada.ha.policy.election.Obstacles;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,26 +95,36 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     }
 
     /// Returns the state of PostgreSQL; `unknown` if the server or the member does not respond.
-    String state() {
+    public String state() {
         return Objects.toString(document.get("state"), "unknown");
     }
 
-    boolean has(MemberRole role) {
+    /// Whether the member reports this role.
+    public boolean has(MemberRole role) {
         return document.get("role") instanceof String text
                 && MemberRole.of(text).filter(role::equals).isPresent();
     }
 
-    boolean flag(String key) {
+    /// Returns a boolean field of Patroni's document; false if it is absent.
+    public boolean flag(String key) {
         return Values.bool(document.get(key)).orElse(false);
     }
 
-    @Nullable String replicationState() {
+    /// Returns how a standby gets its WAL; null if it gets none.
+    public @Nullable String replicationState() {
         return document.get("replication_state") instanceof String text ? text : null;
     }
 
+    /// Whether the other member is connected to this one, lacks WAL and acknowledges nothing.
+    boolean seesStalled(MemberName other) {
+        return observed(MemberObservations.STALLED_STANDBYS) instanceof List<?> names
+                && names.contains(other.value());
+    }
+
     /// Whether this member streams WAL to the other.
-    boolean sendsTo(MemberName other) {
-        return document.get("replication") instanceof List<?> senders
+    public boolean sendsTo(MemberName other) {
+        return !seesStalled(other)
+                && document.get("replication") instanceof List<?> senders
                 && senders.stream()
                         .anyMatch(s ->
                                 s instanceof Map<?, ?> sender
@@ -118,11 +132,85 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                                         && other.value().equals(sender.get("application_name")));
     }
 
+    /// Whether the member runs Tamada, and not Patroni.
+    public boolean isTamada() {
+        return document.get("tamada") instanceof Map<?, ?>;
+    }
+
+    /// Returns the version of Tamada or Patroni; null if unknown.
+    public @Nullable String agentVersion() {
+        return text(isTamada() ? own() : section("patroni"), "version");
+    }
+
+    /// Returns `server_version_num`; 0 if PostgreSQL does not respond.
+    public long serverVersion() {
+        return number(document.get("server_version"));
+    }
+
+    /// Returns when PostgreSQL was started; null if it does not respond.
+    public @Nullable Instant postmasterStart() {
+        return Timestamps.parse(
+                        Objects.toString(document.get("postmaster_start_time"), "")
+                                .replace(' ', 'T'))
+                .orElse(null);
+    }
+
+    /// Returns the current WAL position of a primary, or the received position of a standby.
+    public Lsn position() {
+        Map<?, ?> xlog = section("xlog");
+        return Lsn.of(
+                number(xlog.get(xlog.containsKey("location") ? "location" : "received_location")));
+    }
+
+    /// Returns the replay position of a standby.
+    public Lsn replayed() {
+        return Lsn.of(number(section("xlog").get("replayed_location")));
+    }
+
+    /// Whether the member is the leader and has neither a lease guard nor a watchdog.
+    public boolean isUnfenced() {
+        return own().containsKey("unfenced");
+    }
+
+    /// Returns the running long task; null for none.
+    public @Nullable String task() {
+        return text(own(), "task");
+    }
+
+    /// Returns the running long task or upgrade check with its progress; null for none.
+    public @Nullable String work() {
+        if (task() == null) {
+            return observed("upgrade_check") instanceof String step ? step : null;
+        }
+        String detail = text(own(), "task_detail");
+        return detail == null ? task() : task() + ", " + detail;
+    }
+
+    /// Returns a member key with what this report says, for use while the DCS is down.
+    public MemberStatus update(MemberStatus member) {
+        MemberStatus.Builder status =
+                member.toBuilder()
+                        .state(state())
+                        .role(Objects.toString(document.get("role"), ""))
+                        .replicationState(replicationState())
+                        .extra(ConfigDocument.of(document).section("tamada"));
+        if (answer() instanceof PeerAnswer.Answered server) {
+            status.timeline(server.timeline())
+                    .tags(server.tags())
+                    .received(position())
+                    .replayed(replayed());
+        }
+        return status.build();
+    }
+
+    /// Returns the alarms as one text; null for none.
+    public @Nullable String alarm() {
+        return text(own(), MemberStatus.ALARM);
+    }
+
     /// Returns the member's current alarms.
     public List<Alarm> alarms() {
-        return Alarm.parse(
-                own().get("alarms"),
-                own().get(MemberStatus.ALARM) instanceof String text ? text : null);
+        return Alarm.parse(own().get("alarms"), alarm());
     }
 
     /// Whether the member has said that it could not take the leader key now.
@@ -168,7 +256,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     }
 
     /// Returns one observation; null if the member does not report it.
-    @Nullable Object observed(String name) {
+    public @Nullable Object observed(String name) {
         return own().get(OBSERVED) instanceof Map<?, ?> all ? all.get(name) : null;
     }
 
@@ -190,10 +278,18 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Returns the fields that only Tamada reports.
     private Map<?, ?> own() {
-        return document.get("tamada") instanceof Map<?, ?> map ? map : Map.of();
+        return section("tamada");
+    }
+
+    private Map<?, ?> section(String name) {
+        return document.get(name) instanceof Map<?, ?> map ? map : Map.of();
+    }
+
+    private static @Nullable String text(Map<?, ?> section, String key) {
+        return section.get(key) instanceof String text ? text : null;
     }
 
     private static long number(@Nullable Object value) {
-        return value instanceof Long number ? number : 0;
+        return value instanceof Number number ? number.longValue() : 0;
     }
 }

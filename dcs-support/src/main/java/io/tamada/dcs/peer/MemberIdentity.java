@@ -40,10 +40,11 @@ public record MemberIdentity(String scope, String name, String systemId) {
 
     /// Reads a status document of Tamada or Patroni; [#UNKNOWN] for any other text.
     public static MemberIdentity ofStatus(String body) {
-        if (!body.contains("\"patroni\"")) {
-            return UNKNOWN;
-        }
-        ConfigDocument status = ConfigDocument.of(MemberReport.parse(body).document());
+        return body.contains("\"patroni\"") ? of(MemberReport.parse(body)) : UNKNOWN;
+    }
+
+    public static MemberIdentity of(MemberReport report) {
+        ConfigDocument status = ConfigDocument.of(report.document());
         return new MemberIdentity(
                 Objects.toString(status.at("patroni", "scope"), ""),
                 Objects.toString(status.at("patroni", "name"), ""),
@@ -77,6 +78,11 @@ public record MemberIdentity(String scope, String name, String systemId) {
 
     public MemberIdentity withAnyData() {
         return new MemberIdentity(scope, name, "");
+    }
+
+    /// Whether this is known to be the given member.
+    public boolean is(String cluster, MemberName member) {
+        return withAnyData().equals(new MemberIdentity(cluster, member.value(), ""));
     }
 
     public boolean contradicts(MemberIdentity other) {

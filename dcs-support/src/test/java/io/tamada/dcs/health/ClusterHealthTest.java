@@ -2,6 +2,7 @@ package io.tamada.dcs.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.Json;
 import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.ClusterSettings;
@@ -20,6 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -433,5 +436,127 @@ class ClusterHealthTest {
 
         view.failsafe(FailsafeList.ofAll(Map.of(A, "http://a#stopped", C, "http://c")));
         assertThat(ClusterHealth.of(facts()).failover().candidates()).containsExactly("b");
+    }
+
+    /// Has a standby report these results for its routes to the other one.
+    private void rehearses(MemberName name, String... failed) {
+        Map<String, String> results =
+                new TreeMap<>(Map.of("status", "ok", "failsafe", "ok", "replication", "ok"));
+        for (int i = 0; i < failed.length; i += 2) {
+            results.put(failed[i], failed[i + 1]);
+        }
+        String routes =
+                results.entrySet().stream()
+                        .map(e ->
+                                "'%s': {'result': '%s', 'error': 'why'}"
+                                        .formatted(e.getKey(), e.getValue()))
+                        .collect(Collectors.joining(", "));
+        standby(
+                name,
+                END,
+                STREAMING
+                        + ", 'tamada': {'observed': {'rehearsals': {'%s': {%s}}}}"
+                                .formatted(name.equals(B) ? C : B, routes));
+    }
+
+    private void strictQuorum() {
+        config.putAll(Map.of("synchronous_mode", "quorum", "synchronous_mode_strict", true));
+        view.sync(SyncState.of(A, List.of(B, C), 1));
+    }
+
+    private static List<String> causes(ClusterHealth health) {
+        return health.causes().keySet().stream()
+                .map(r -> r.about() + " " + r.alarm().code())
+                .toList();
+    }
+
+    @Test
+    void aFailoverIsPromisedOnlyAfterItsRequestsHaveWorked() {
+        strictQuorum();
+        rehearses(B, "status", "pending");
+        rehearses(C, "failsafe", "pending");
+        assertThat(expect(State.DEGRADED, "cluster not_rehearsed").failover().sentence())
+                .startsWith("A failover may fail");
+
+        rehearses(B, "status", "refused");
+        rehearses(C);
+        assertThat(expect(State.DEGRADED, "b peer_request_failed").failover().candidates())
+                .containsExactly("c");
+
+        rehearses(C, "status", "refused");
+        assertThat(
+                        causes(
+                                expect(
+                                        State.DEGRADED,
+                                        "c peer_request_failed",
+                                        "cluster no_failover_candidate")))
+                .containsExactly("c peer_request_failed");
+    }
+
+    @Test
+    void aCandidateThatNobodyCouldFollowBlocksOnlyStrictMode() {
+        rehearses(B, "replication", "wrong_server");
+        assertThat(expect(State.DEGRADED, "c connect_address_unusable").failover().isPossible())
+                .isTrue();
+
+        strictQuorum();
+        assertThat(
+                        expect(
+                                        State.DEGRADED,
+                                        "c connect_address_unusable",
+                                        "cluster no_failover_candidate")
+                                .failover()
+                                .obstacle())
+                .startsWith("if c were promoted");
+    }
+
+    @Test
+    void aFailedRehearsalWithAMemberThatIsDownIsNoReason() {
+        rehearses(B, "replication", "unreachable");
+        report(C, "'state': 'stopped', 'role': 'replica'");
+        expect(State.DEGRADED, "c member_down");
+
+        rehearses(B, "status", "unreachable");
+        reports.remove(C);
+        expect(State.DEGRADED, "c member_unreachable");
+    }
+
+    @Test
+    void standbysThatAcknowledgeNothingBlockCommits() {
+        strictQuorum();
+        primary(A, "'tamada': {'observed': {'stalled_standbys': ['b']}}");
+        expect(State.HEALTHY);
+
+        primary(A, "'tamada': {'observed': {'stalled_standbys': ['b', 'c']}}");
+        assertThat(
+                        expect(State.UNAVAILABLE, "cluster commits_blocked")
+                                .reasons()
+                                .getFirst()
+                                .alarm()
+                                .remedy())
+                .endsWith("tamadactl failover demo --candidate b");
+    }
+
+    @Test
+    void aLostHostIsOneCauseAndHidesNoOther() {
+        reports.remove(C);
+        voters =
+                new StoreServers.Listing.Seen(
+                        List.of(
+                                new StoreServers.Server("a:1", true, true),
+                                new StoreServers.Server("b:1", false, true),
+                                new StoreServers.Server("c:1", false, false)));
+        primary(A, "'tamada': {'alarms': [{'code': 'archiving_failed', 'severity': 'warning'}]}");
+
+        ClusterHealth health =
+                expect(
+                        State.DEGRADED,
+                        "c member_unreachable",
+                        "cluster dcs_voter_lost",
+                        "cluster no_failover_candidate",
+                        "a archiving_failed");
+
+        assertThat(causes(health)).containsExactly("c member_unreachable", "a archiving_failed");
+        assertThat(Json.compact(health.document())).contains("\"cause\":0");
     }
 }

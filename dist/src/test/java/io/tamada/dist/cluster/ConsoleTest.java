@@ -217,6 +217,25 @@ class ConsoleTest {
         awaitSummary("good", "3 of 3 members healthy");
     }
 
+    @Test
+    @Tag("full")
+    void aSwitchoverStaysOneWithoutTheFormerLeadersJournal() throws IOException {
+        Member former = cluster.awaitPrimary();
+        cluster.switchOver(former, host);
+        cluster.awaitHealthy();
+        former.stop();
+        try {
+            browser.open(host.rest().uri("/console/"));
+            Eventually.await(
+                    "the label",
+                    PATIENCE,
+                    () -> text("#history li").contains("handed over to " + host));
+            assertThat(text("#history li .kind")).isEqualTo("Switchover");
+        } finally {
+            former.start();
+        }
+    }
+
     /// Neither the survivors' pages nor the lost host's own page stay green.
     @Test
     @Tag("full")
@@ -234,7 +253,9 @@ class ConsoleTest {
                     () -> text(".member.missing").contains(leader.name()));
             awaitSummary("warn", "2 of 3 members healthy");
             assertThat(text("#notices"))
-                    .contains(leader.name() + ": is missing", "warning · start it");
+                    .contains(leader.name() + ": is missing", "critical · start it");
+            assertThat(text("#notices .consequence")).contains("DCS server");
+            assertThat(text("#notices")).doesNotContain("remove-store-server");
 
         } finally {
             Freezer.thaw(agent);

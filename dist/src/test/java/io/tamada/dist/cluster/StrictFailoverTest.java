@@ -75,7 +75,9 @@ class StrictFailoverTest {
         former.query("CREATE TABLE t (i int)");
         Freezer.freeze(
                 ProcessHandle.of(
-                                Long.parseLong(former.query("SELECT pid FROM pg_stat_replication")))
+                                Long.parseLong(
+                                        former.query(
+                                                "SELECT pid FROM pg_stat_replication WHERE state = 'streaming'")))
                         .orElseThrow());
         former.query(
                 "SET synchronous_commit = local; INSERT INTO t SELECT generate_series(1, 10000)");

@@ -134,13 +134,18 @@ function changesOf(member) {
 // Returns the notices, most urgent first. Each may have a button.
 export function notices(cluster, live, verdict, actions) {
   const result = [];
-  const add = (kind, text, button = null, action = null, detail = null) => result.push(make("li", { class: kind, "data-key": text },
-    make("span", {}, text, detail && make("small", {}, detail)), button && make("button", { type: "button", onclick: action }, button)));
+  const add = (kind, text, button = null, action = null, details = []) => result.push(make("li", { class: kind, "data-key": text },
+    make("span", {}, text, ...details), button && make("button", { type: "button", onclick: action }, button)));
   const buttons = { cluster_paused: ["Resume…", actions.pause], no_leader: live.paused && ["Choose a leader…", () => actions.switchover()] };
-  for (const { member, code, severity, since, message, remedy } of verdict.reasons) {
-    const [button, action] = (member === null && buttons[code]) || [];
-    add(COLORS[severity], `${member ?? "Cluster"}: ${message}`, button, action,
-      [severity, since && `since ${when(since)}`, remedy].filter(part => part).join(" · "));
+  const title = reason => `${reason.member ?? "Cluster"}: ${reason.message}`;
+  for (const [index, group] of Map.groupBy(verdict.reasons, (reason, i) => reason.cause ?? i)) {
+    const cause = verdict.reasons[index], { severity } = group[0];
+    const [button, action] = group.map(reason => reason.member === null && buttons[reason.code]).find(found => found) ?? [];
+    add(COLORS[severity], title(cause), button, action, [
+      make("small", {}, [severity, cause.since && `since ${when(cause.since)}`, cause.remedy].filter(part => part).join(" · ")),
+      // Only an alarm that a member has raised has a time, and a remedy of its own.
+      ...group.filter(reason => reason !== cause).map(reason =>
+        make("small", { class: "consequence" }, title(reason), reason.since && reason.remedy ? `; ${reason.remedy}` : ""))]);
   }
   const planned = cluster?.scheduled_switchover;
   if (planned) add("info", `Switchover ${planned.to ? `to ${planned.to} ` : ""}on ${when(planned.at)}`, "Cancel it…", actions.cancelSwitchover);

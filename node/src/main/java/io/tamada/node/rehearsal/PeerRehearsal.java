@@ -1,0 +1,215 @@
+package io.tamada.node.rehearsal;
+
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.dcs.peer.Rehearsal;
+import io.tamada.dcs.peer.Rehearsal.Route;
+import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.FailsafeMode;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.SystemId;
+import io.tamada.pg.login.ExpectedServer;
+import io.tamada.pg.login.Logins;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Rehearses the routes to one other member. One thread at a time runs it.
+final class PeerRehearsal {
+    private static final System.Logger LOG = System.getLogger(PeerRehearsal.class.getName());
+
+    /// What this member knows and uses at one moment.
+    record Own(
+            HaStatus status,
+            ClusterView view,
+            Instant configuredAt,
+            ConfigDocument postgresql,
+            Logins logins) {}
+
+    private interface Attempt {
+        Rehearsal run() throws InterruptedException;
+    }
+
+    private final PeerRoutes routes;
+    private final Map<Route, Trial> trials = new ConcurrentHashMap<>();
+    private MemberReport report = MemberReport.unreachable("not queried");
+
+    /// A server that has just started reports none.
+    private Object accessVersion = "";
+
+    PeerRehearsal(PeerRoutes routes) {
+        this.routes = routes;
+        trials.put(Route.STATUS, new Trial(Route.STATUS));
+    }
+
+    Map<String, Object> document() {
+        Map<String, Object> document = new TreeMap<>();
+        trials.forEach((route, trial) -> document.put(route.code(), trial.document()));
+        return document;
+    }
+
+    /// Tries the routes that are needed and due.
+    ///
+    /// @param logins false to leave out the logins, which cost far more than the requests
+    void run(Own own, MemberStatus member, boolean logins) throws InterruptedException {
+        boolean upstream =
+                !member.tags().noFailover() || own.view().leader().isHeldBy(member.name());
+        need(Route.FAILSAFE, own.status().settings().failsafe() != FailsafeMode.OFF);
+        need(Route.REPLICATION, upstream && !own.status().tags().noStream());
+        need(Route.REWIND, upstream && own.status().member().useRewind());
+
+        Peer peer = new Peer(member.name(), Objects.toString(member.apiUrl(), ""));
+        attempt(
+                peer,
+                Route.STATUS,
+                new Trial.Circumstances(
+                        "",
+                        List.of(own.configuredAt(), peer),
+                        List.of(
+                                member.state(),
+                                member.role(),
+                                String.valueOf(member.replicationState()))),
+                () -> status(peer));
+        if (report.problem() != null) {
+            return;
+        }
+        List<String> methods =
+                report.isTamada() && own.status().settings().failsafe() == FailsafeMode.QUORUM
+                        ? List.of("POST", "PUT")
+                        : List.of("POST");
+        attempt(
+                peer,
+                Route.FAILSAFE,
+                new Trial.Circumstances(
+                        configuredAt(), List.of(own.configuredAt(), peer, methods), List.of()),
+                () -> routes.failsafe(peer, methods));
+        if (logins) {
+            logIn(own, member, peer);
+        }
+    }
+
+    private void need(Route route, boolean needed) {
+        if (needed) {
+            trials.computeIfAbsent(route, Trial::new);
+        } else {
+            trials.remove(route);
+        }
+    }
+
+    private Rehearsal status(Peer peer) throws InterruptedException {
+        PeerRoutes.Status status = routes.status(peer);
+        report = status.report();
+        accessVersion =
+                Objects.requireNonNullElse(
+                        report.observed(MemberObservations.ACCESS_VERSION), accessVersion);
+        return status.outcome();
+    }
+
+    private String configuredAt() {
+        return Objects.toString(report.observed(MemberObservations.CONFIGURED_AT), "");
+    }
+
+    /// A member without a server may be cloning, and needs the source's WAL senders for that. In a
+    /// major upgrade, the servers differ on purpose.
+    private void logIn(Own own, MemberStatus member, Peer peer) throws InterruptedException {
+        if (own.status().postgres().running() == null
+                || own.view().upgrade() != null
+                || expected(own, member) == null) {
+            return;
+        }
+        boolean cutOff =
+                own.view().leader().isHeldBy(peer.name())
+                        && !report.sendsTo(own.status().member().name());
+        Trial.Circumstances circumstances =
+                new Trial.Circumstances(
+                        configuredAt(),
+                        List.of(
+                                own.configuredAt(),
+                                own.postgresql(),
+                                accessVersion,
+                                String.valueOf(member.connUrl())),
+                        List.of(String.valueOf(report.postmasterStart()), cutOff));
+        // That alarm comes from the same login, and one series of refusals is enough.
+        if (own.status().alarms().stream()
+                .noneMatch(alarm -> alarm.is(AlarmCode.REPLICATION_LOGIN_REFUSED))) {
+            attempt(
+                    peer,
+                    Route.REPLICATION,
+                    circumstances,
+                    () -> checked(own.logins()::replicate, own, member, peer));
+        }
+        attempt(
+                peer,
+                Route.REWIND,
+                circumstances,
+                () -> checked(own.logins()::rewind, own, member, peer));
+    }
+
+    /// A failure counts only if the server has not been stopped or promoted since its last status.
+    private Rehearsal checked(PeerRoutes.Login login, Own own, MemberStatus member, Peer peer)
+            throws InterruptedException {
+        ExpectedServer server = expected(own, member);
+        if (server == null) {
+            return Rehearsal.PENDING;
+        }
+        Rehearsal outcome = PeerRoutes.login(login, server);
+        return !outcome.hasFailed()
+                        || (status(peer).equals(Rehearsal.OK)
+                                && server.equals(expected(own, member)))
+                ? outcome
+                : Rehearsal.PENDING;
+    }
+
+    /// Returns null if a login to the member would prove nothing now.
+    private @Nullable ExpectedServer expected(Own own, MemberStatus member) {
+        SystemId cluster = own.view().systemId();
+        String url = member.connUrl();
+        if (cluster == null
+                || url == null
+                || !(report.answer() instanceof PeerAnswer.Answered answer)
+                || (!own.view().leader().isHeldBy(member.name())
+                        && own.logins().rulesDependOnRole())) {
+            return null;
+        }
+        Set<MemberName> others = new HashSet<>(own.view().members().keySet());
+        others.remove(member.name());
+        // A standby leader's slot is on the source cluster, and may have any name.
+        return new ExpectedServer(
+                url,
+                cluster,
+                answer.inRecovery(),
+                report.postmasterStart(),
+                own.status().settings().isStandbyCluster() ? Set.of() : others);
+    }
+
+    private void attempt(Peer peer, Route route, Trial.Circumstances circumstances, Attempt attempt)
+            throws InterruptedException {
+        Trial trial = trials.get(route);
+        if (trial == null || !trial.isDue(circumstances, routes.time().nanos())) {
+            return;
+        }
+        boolean failed = trial.published().hasFailed();
+        Rehearsal outcome = attempt.run();
+        trial.record(circumstances, outcome, routes.time().nanos());
+        if (!failed && trial.published().hasFailed()) {
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "Rehearsal of {0} with {1} failed: {2}",
+                    route.code(),
+                    peer.name(),
+                    outcome.error());
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.tamada.node.rehearsal;
+
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.peer.Rehearsal;
+import io.tamada.dcs.peer.Rehearsal.Result;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.login.ExpectedServer;
+import io.tamada.pg.login.Logins;
+import io.tamada.rest.MemberRelay;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Tries each route to another member once, with the client and the credentials of a failover.
+record PeerRoutes(MemberRelay relay, TimeSource time) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /// @param report has a problem unless the outcome is a success
+    record Status(Rehearsal outcome, MemberReport report) {}
+
+    /// A login that returns how the server differs from the expected one, or null.
+    interface Login {
+        @Nullable String run(ExpectedServer server) throws SQLException;
+    }
+
+    /// The relay treats a response from anyone else as none.
+    Status status(Peer peer) throws InterruptedException {
+        MemberRelay.Reply reply =
+                relay.forward(peer, "GET", "/patroni", null, Deadline.after(time, TIMEOUT));
+        if (reply instanceof MemberRelay.Reply.Answered(int code, _, String text) && code == 200) {
+            MemberReport report = MemberReport.parse(text);
+            String problem = report.problem();
+            return new Status(
+                    problem == null ? Rehearsal.OK : Result.WRONG_SERVER.because(problem), report);
+        }
+        Rehearsal failure = failure(reply);
+        return new Status(failure, MemberReport.unreachable(failure.error()));
+    }
+
+    /// Every release, and Patroni, authorizes the request first, and then rejects the empty object
+    /// with 400. Patroni responds with 502 while it has failsafe mode off.
+    Rehearsal failsafe(Peer peer, List<String> methods) throws InterruptedException {
+        for (String method : methods) {
+            MemberRelay.Reply reply =
+                    relay.forward(peer, method, "/failsafe", "{}", Deadline.after(time, TIMEOUT));
+            if (!(reply instanceof MemberRelay.Reply.Answered(int code, _, _)
+                    && (code == 400 || code == 502))) {
+                return failure(reply);
+            }
+        }
+        return Rehearsal.OK;
+    }
+
+    private static Rehearsal failure(MemberRelay.Reply reply) {
+        return switch (reply) {
+            case MemberRelay.Reply.Silent(String problem) -> Result.UNREACHABLE.because(problem);
+            case MemberRelay.Reply.Answered(int code, _, String text) ->
+                    (code == 401 || code == 403 ? Result.REFUSED : Result.UNREACHABLE)
+                            .because(code + " " + text.lines().findFirst().orElse(""));
+        };
+    }
+
+    /// A server that is starting or full, and a program that cannot be run, prove nothing.
+    static Rehearsal login(Login login, ExpectedServer server) {
+        try {
+            String difference = login.run(server);
+            return difference == null
+                    ? Rehearsal.OK
+                    : Result.WRONG_SERVER.because("the server there " + difference);
+        } catch (SQLException e) {
+            if (Logins.isRefusal(e)) {
+                return Result.REFUSED.because(Logins.text(e));
+            }
+            return Logins.isUnreachable(e)
+                    ? Result.UNREACHABLE.because(Logins.text(e))
+                    : Rehearsal.PENDING;
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.tamada.node.rehearsal;
+
+import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.time.Deadline;
+import io.tamada.pg.login.Logins;
+import io.tamada.rest.MemberRelay;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Rehearses the routes to all other members in the background. Only the verdict reads the results.
+public final class Rehearsals implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Rehearsals.class.getName());
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /// No login competes with a promotion and the standbys' first connections.
+    private static final Duration AFTER_LEADER_CHANGE = Duration.ofSeconds(3);
+
+    private static final Duration AFTER_ERROR = Duration.ofMinutes(1);
+
+    private final HaNode node;
+    private final Function<ClusterSettings, ConfigDocument> postgresql;
+    private final PeerRoutes routes;
+    private final Map<MemberName, PeerRehearsal> peers = new ConcurrentHashMap<>();
+    private final ExecutorService threads =
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("rehearsal").factory());
+    private volatile Instant configuredAt;
+
+    /// @param postgresql gives the effective `postgresql` section
+    public Rehearsals(
+            HaNode node, MemberRelay relay, Function<ClusterSettings, ConfigDocument> postgresql) {
+        this.node = node;
+        this.postgresql = postgresql;
+        routes = new PeerRoutes(relay, node.time());
+        configuredAt = node.time().wall();
+    }
+
+    public void start() {
+        var _ =
+                threads.submit(() -> {
+                    while (true) {
+                        ClusterView view = node.status().view();
+                        if (view != null) {
+                            view.members().keySet().forEach(this::include);
+                        }
+                        Thread.sleep(view == null ? TICK.dividedBy(10) : TICK);
+                    }
+                });
+    }
+
+    /// Each member has a thread, so that one that does not respond delays no other.
+    private void include(MemberName name) {
+        if (name.equals(node.status().member().name()) || peers.containsKey(name)) {
+            return;
+        }
+        PeerRehearsal rehearsal = new PeerRehearsal(routes);
+        peers.put(name, rehearsal);
+        var _ =
+                threads.submit(() -> {
+                    try {
+                        whileMember(name, rehearsal);
+                    } catch (RuntimeException e) {
+                        if (!threads.isShutdown()) {
+                            LOG.log(
+                                    System.Logger.Level.WARNING,
+                                    "Could not rehearse a failover with " + name,
+                                    e);
+                            Thread.sleep(AFTER_ERROR);
+                        }
+                    }
+                    return peers.remove(name);
+                });
+    }
+
+    private void whileMember(MemberName name, PeerRehearsal rehearsal) throws InterruptedException {
+        Deadline calm = Deadline.after(node.time(), Duration.ZERO);
+        PeerRehearsal.Own before = null;
+        while (true) {
+            HaStatus status = node.status();
+            ClusterView view = status.view();
+            MemberStatus member = view == null ? null : view.member(name);
+            if (view == null || member == null) {
+                return;
+            }
+            if (before != null && !Objects.equals(before.view().leaderName(), view.leaderName())) {
+                calm = Deadline.after(node.time(), AFTER_LEADER_CHANGE);
+            }
+            before = own(status, view, before);
+            rehearsal.run(before, member, calm.hasPassed());
+            Thread.sleep(TICK);
+        }
+    }
+
+    /// Parses the settings only when they have changed.
+    private PeerRehearsal.Own own(
+            HaStatus status, ClusterView view, PeerRehearsal.@Nullable Own before) {
+        Instant configured = configuredAt;
+        if (before != null
+                && before.configuredAt().equals(configured)
+                && before.status().settings().document().equals(status.settings().document())
+                && Objects.equals(before.status().systemId(), status.systemId())) {
+            return new PeerRehearsal.Own(
+                    status, view, configured, before.postgresql(), before.logins());
+        }
+        ConfigDocument section = postgresql.apply(status.settings());
+        return new PeerRehearsal.Own(
+                status,
+                view,
+                configured,
+                section,
+                new Logins(status.scope(), status.member().name(), section));
+    }
+
+    /// Has this member, and the others, try every route again.
+    public void reloaded() {
+        configuredAt = node.time().wall();
+    }
+
+    /// Returns the fields for the status document.
+    public Map<String, Object> observations() {
+        Map<String, Object> results = new TreeMap<>();
+        peers.forEach((name, rehearsal) -> results.put(name.value(), rehearsal.document()));
+        return Map.of(
+                MemberObservations.CONFIGURED_AT,
+                configuredAt.toString(),
+                MemberObservations.REHEARSALS,
+                results);
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}
