@@ -206,7 +206,7 @@ require_servers() {
     export TAMADA_SERVERS=${TAMADA_SERVERS:-$HOME/.cache/tamada/servers}
     local servers=(etcd patroni postgresql-current)
     [ "${TAMADA_TIER:-}" = quick ] ||
-        servers+=(etcd-3.5 strace consul kubernetes postgresql-{9.6,{10..14},16,17,18,19} barman pgbackrest pgbouncer{,-current} keepalived vip-manager prometheus)
+        servers+=(etcd-3.5 strace kerberos consul kubernetes postgresql-{9.6,{10..14},16,17,18,19} barman pgbackrest pgbouncer{,-current} keepalived vip-manager prometheus)
     "$repository/dev/servers/install" "${servers[@]}" ||
         say "Tests that need the missing servers are skipped." >&2
     [ ! -x "$TAMADA_SERVERS/postgresql-current/bin/postgres" ] || PATH=$(readlink -f "$TAMADA_SERVERS/postgresql-current/bin"):$PATH

@@ -61,4 +61,24 @@ final class Verdicts {
                     return verdict;
                 });
     }
+
+    /// Whether the verdict says that every request and login has been tried, with success.
+    static boolean isRehearsed(JsonTree verdict) {
+        return verdict.at("evidence").items().stream()
+                .anyMatch(claim ->
+                        claim.at("claim").text().equals("failover_rehearsed")
+                                && claim.at("answer").text().equals("yes"));
+    }
+
+    /// Like [#awaitRecovery], and also waits for the rehearsals.
+    static void awaitRehearsed(Cluster cluster) {
+        Eventually.await(
+                "the rehearsals",
+                Cluster.TIMEOUT,
+                () -> {
+                    JsonTree verdict = awaitRecovery(cluster);
+                    assertThat(isRehearsed(verdict)).as("%s", verdict).isTrue();
+                    return true;
+                });
+    }
 }
