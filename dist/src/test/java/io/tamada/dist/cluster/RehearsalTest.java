@@ -242,4 +242,27 @@ class RehearsalTest {
                 .as("their own routes are unknown")
                 .isFalse();
     }
+
+    @Test
+    void rulesThatOnlyAPrimaryHasAreNotExpectedOfAStandby() throws Exception {
+        Cluster cluster =
+                clusters.in(folder)
+                        .members(2)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        .settings(
+                                "postgresql: {pg_hba_replica: [local all all scram-sha-256, host replication all all scram-sha-256]}")
+                        .start();
+        Member first = cluster.awaitPrimary();
+        Member second = cluster.standbys().getFirst();
+        reload(second, "postgresql: {authentication: {rewind: {password: another}}}");
+        Verdicts.await(first, State.DEGRADED, "rewind_login_refused");
+
+        cluster.switchOver(first, second);
+        reload(
+                second,
+                "postgresql: {authentication: {rewind: {password: %s}}}"
+                        .formatted(Account.REWIND.password()));
+
+        assertThat(Verdicts.isRehearsed(Verdicts.awaitRecovery(cluster))).isFalse();
+    }
 }

@@ -121,12 +121,16 @@ final class PeerRehearsal {
         return Objects.toString(report.observed(MemberObservations.CONFIGURED_AT), "");
     }
 
-    /// A member without a server may be cloning, and needs the source's WAL senders for that. In a
-    /// major upgrade, the servers differ on purpose.
     private void logIn(Own own, MemberStatus member, Peer peer) throws InterruptedException {
-        if (own.status().postgres().running() == null
-                || own.view().upgrade() != null
-                || expected(own, member) == null) {
+        // The servers differ on purpose, so an earlier result no longer holds either.
+        if (own.view().upgrade() != null
+                || (own.logins().rulesDependOnRole()
+                        && !own.view().leader().isHeldBy(peer.name()))) {
+            trials.replaceAll((route, trial) -> route.isLogin() ? new Trial(route) : trial);
+            return;
+        }
+        // A member without a server may be cloning, and needs the source's WAL senders for that.
+        if (own.status().postgres().running() == null || expected(own, member) == null) {
             return;
         }
         boolean cutOff =
@@ -172,15 +176,13 @@ final class PeerRehearsal {
                 : Rehearsal.PENDING;
     }
 
-    /// Returns null if a login to the member would prove nothing now.
+    /// Returns null unless the member's server runs.
     private @Nullable ExpectedServer expected(Own own, MemberStatus member) {
         SystemId cluster = own.view().systemId();
         String url = member.connUrl();
         if (cluster == null
                 || url == null
-                || !(report.answer() instanceof PeerAnswer.Answered answer)
-                || (!own.view().leader().isHeldBy(member.name())
-                        && own.logins().rulesDependOnRole())) {
+                || !(report.answer() instanceof PeerAnswer.Answered answer)) {
             return null;
         }
         Set<MemberName> others = new HashSet<>(own.view().members().keySet());
