@@ -43,7 +43,7 @@ public record WaitState(
                         d.since(s.awaited, RecoveryConflicts.isAwaited(d)));
     }
 
-    static void waits(DecisionContext d, boolean holds) {
+    public static void waits(DecisionContext d, boolean holds) {
         WaitState s = d.memory.waits;
         d.memory.waits =
                 new WaitState(

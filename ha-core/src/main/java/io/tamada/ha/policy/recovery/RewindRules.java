@@ -10,6 +10,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.agent.WaitState;
 import io.tamada.ha.policy.election.LeaderProbe;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
@@ -102,6 +103,8 @@ public final class RewindRules {
             case Divergence.Diverged(String reason, boolean rewindable) -> {
                 boolean repairable = rewindable && !Problems.isOnLaterTimeline(d.seen);
                 RewindState.found(d, new RewindState.Needed(reason, repairable));
+                // The waits for the repair count from here, and not from the election.
+                WaitState.waits(d, false);
             }
             // The standby may start. It can be compared afterwards, and is harmless until then.
             case Divergence.Undecided(String problem) -> d.because(UNDECIDED + problem);

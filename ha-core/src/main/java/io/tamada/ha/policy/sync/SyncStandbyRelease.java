@@ -30,7 +30,9 @@ public final class SyncStandbyRelease {
         return sync.lists(d.me())
                 && !d.hasLasted(since, KEEP_DATA_MAX)
                 && view.members().values().stream()
-                        .filter(other -> other.isRunning() && !other.tags().noSync())
+                        // One that is stopped without an alarm is being started or rewound.
+                        .filter(other -> other.isRunning() || other.alarms().isEmpty())
+                        .filter(other -> !other.tags().noSync())
                         .map(MemberStatus::name)
                         .filter(other -> !other.equals(d.me()) && !sync.isLeader(other))
                         .anyMatch(other -> sync.quorum() > 0 || !sync.lists(other));

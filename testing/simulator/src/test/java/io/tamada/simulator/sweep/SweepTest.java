@@ -64,6 +64,7 @@ class SweepTest {
     @ValueSource(
             strings = {
                 "reports/priority/150ms/primary-agent-crashes/none-frozen/step-(19|2.)/c/",
+                "three-members/priority-strict/150ms/primary-agent-crashes/none-frozen/step-3./c/",
                 "local-commits/quorum-strict/150ms/clone/none-frozen/step-./a/"
             })
     @Tag("slow")
