@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// What came of trying, without effect, one request or login from one member to another.
+/// The result of a trial request or login from one member to another. The trial has no effect.
 ///
 /// @param error empty unless it has failed
 public record Rehearsal(Result result, String error) {

@@ -102,7 +102,7 @@ public final class Waits {
                     ? ofNoLeader(step)
                     : AlarmCode.NO_MEMBER_HAS_DATA.problem(
                             "no member has data, but the DCS holds the state of an earlier cluster with this name, which prevents a bootstrap",
-                            "start a member that has the data; only if it is gone for good, remove its leftover state with: tamadactl remove CLUSTER");
+                            "start a member that has the data; only if that cluster is gone for good, remove its leftover state with: tamadactl remove CLUSTER");
         }
         if (rule == Rule.TWO_BRANCHES) {
             return AlarmCode.NO_LEADER.problem(
