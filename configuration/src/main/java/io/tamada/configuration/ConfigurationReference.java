@@ -49,6 +49,7 @@ public final class ConfigurationReference {
             | `no_params` | Both | Omits the default arguments, such as `--scope` and `--datadir`. |
             | `no_leader` | Replica creation | The method can run when the cluster has no leader. |
             | `keep_data` | Replica creation | Keeps the existing data directory. |
+            | `mounts_data` | Both | The command mounts a volume on the data directory. Without this, it is killed when one appears there. |
             | `keep_existing_recovery_conf` | Bootstrap | Keeps the recovery configuration that the command wrote. |
             | `recovery_conf` | Bootstrap | Recovery settings for the first start. |
 

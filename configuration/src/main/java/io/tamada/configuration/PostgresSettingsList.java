@@ -125,7 +125,7 @@ final class PostgresSettingsList {
                                 local(
                                                 "postgresql.bin_dir",
                                                 OPTIONAL_FILE,
-                                                "Directory of the PostgreSQL binaries. Default: search `PATH`.")
+                                                "Directory of the PostgreSQL binaries. Default: search `PATH`, and then the distribution's directory of the data's version or of the only installed one.")
                                         .with(Effect.RESTART)
                                         .env("POSTGRESQL_BIN_DIR"),
                                 both(PostgresKeys.DATABASE).with(Effect.RESTART),

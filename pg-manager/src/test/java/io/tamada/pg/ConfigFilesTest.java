@@ -8,6 +8,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What is written, compared with golden files.
 class ConfigFilesTest {
@@ -300,5 +304,57 @@ class ConfigFilesTest {
                                 "recovery_target_name", "here"));
         assertThat(RecoverySettings.pointInTime(given, PgVersion.parse("17")).parameters())
                 .containsOnlyKeys("recovery_target_action", "recovery_target_name");
+    }
+
+    @Test
+    void separateFilesHaveTheModesThatTheirReadersNeed(@TempDir Path etc) throws IOException {
+        ServerSettings settings = settings(Map.of("config_dir", etc.toString()));
+        ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
+        Parameters parameters = parameters(settings, PG15, MemberRole.PRIMARY, null);
+        files.writeConf(parameters, null, PG15);
+        Files.setPosixFilePermissions(files.conf(), DurableFiles.OWNER_ONLY);
+
+        assertThat(files.writeConf(parameters, null, PG15)).isFalse();
+        files.writeHba(List.of("local all all peer"), parameters);
+        assertThat(List.of(mode(files.conf()), mode(files.hba())))
+                .containsExactly("rw-r--r--", "rw-r-----");
+
+        files.writeConf(
+                parameters,
+                new RecoverySettings(Map.of("primary_conninfo", "host=a sslpassword=b"), ""),
+                PG15);
+        assertThat(mode(files.conf())).isEqualTo("rw-r-----");
+    }
+
+    private static String mode(Path file) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql.base.conf", "postgresql.conf"})
+    void aCloneLosesThePathsThatItsHostLacks(String name, @TempDir Path etc) throws IOException {
+        Files.write(
+                folder.resolve(name + ".backup"),
+                List.of(
+                        "data_directory = '/source' # comment",
+                        "include_dir = 'conf.d'",
+                        "include_dir '/missing'",
+                        "include 'tuning.conf'",
+                        "stats_temp_directory = '/missing'",
+                        "ssl_cert_file = '/missing'",
+                        "work_mem = 5MB"));
+
+        new ConfigFiles(settings(Map.of("config_dir", etc.toString())), new DataDirectory(folder))
+                .restoreBackups();
+
+        assertThat(Files.readAllLines(etc.resolve(name)))
+                .filteredOn(line -> !line.startsWith("#"))
+                .containsExactly(
+                        "data_directory = '" + folder + "'",
+                        "include_dir = 'conf.d'",
+                        "include_if_exists 'tuning.conf'",
+                        "ssl_cert_file = '/missing'",
+                        "work_mem = 5MB");
+        assertThat(etc.resolve("conf.d")).isDirectory();
     }
 }

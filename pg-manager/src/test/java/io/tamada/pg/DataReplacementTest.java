@@ -9,6 +9,7 @@ import io.tamada.pg.bootstrap.DataReplacement;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataRemoval;
 import io.tamada.pg.storage.Intent;
+import io.tamada.pg.storage.IntentFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -229,5 +235,46 @@ class DataReplacementTest {
         assertThat(folder.resolve("volume/data.failed.2/pg_wal/2")).exists();
         assertThat(live).exists();
         assertThat(DataRemoval.tooManyFailures(site().data)).contains("data.failed.5");
+    }
+
+    @Test
+    void aRecordDoesNotCoverAVolumeThatWasMountedLater() throws Exception {
+        Files.createDirectories(folder.resolve("volume/data"));
+        start(Intent.Kind.CLONE, "wal");
+        Path record = folder.resolve("volume/data.intent");
+        Files.writeString(
+                record, Files.readString(record).replaceFirst("(?m)^(mount.*/wal=).*", "$1/other"));
+        Path segment = file("wal/segment");
+
+        start(Intent.Kind.CLONE);
+
+        assertThat(segment).exists();
+    }
+
+    @Test
+    void aRecordThatIsDeletedWhileItIsReadCausesNoWarning() throws Exception {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger(IntentFile.class.getName());
+        log.setFilter(line -> !warnings.add(line.getMessage()));
+        IntentFile intents = site().intents;
+        intents.write(Intent.of(Intent.Kind.CLONE, "15", Map.of()));
+        Path record = folder.resolve("volume/data.intent");
+        Path copy = Files.move(record, folder.resolve("copy"));
+        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            Future<?> task =
+                    thread.submit(() -> {
+                        for (int i = 0; i < 5000; i++) {
+                            Files.delete(Files.createLink(record, copy));
+                        }
+                        return null;
+                    });
+            while (!task.isDone()) {
+                var _ = intents.read();
+            }
+            task.get();
+        } finally {
+            log.setFilter(null);
+        }
+        assertThat(warnings).isEmpty();
     }
 }

@@ -3,6 +3,7 @@ package io.tamada.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.pg.process.CheckedDirectories;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.DataRemoval;
 import io.tamada.pg.storage.Intent;
@@ -48,7 +49,8 @@ class UnfinishedDataTest {
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("r-x------"));
 
         try {
-            assertThatThrownBy(() -> DataRemoval.delete(data, intent, "of a test"))
+            assertThatThrownBy(() ->
+                            DataRemoval.delete(data, intent, new CheckedDirectories(), "of a test"))
                     .isInstanceOf(IOException.class);
         } finally {
             Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("rwx------"));
@@ -56,7 +58,7 @@ class UnfinishedDataTest {
 
         assertThat(data.isEmpty()).isFalse();
         assertThat(data.hasData()).isFalse();
-        DataRemoval.delete(data, intent, "of a test");
+        DataRemoval.delete(data, intent, new CheckedDirectories(), "of a test");
         assertThat(data.isEmpty()).isTrue();
         assertThat(tablespace).isEmptyDirectory();
     }

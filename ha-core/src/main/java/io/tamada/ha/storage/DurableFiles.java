@@ -40,7 +40,7 @@ public final class DurableFiles {
 
     /// Replaces a file atomically. It has these permissions from its first byte.
     ///
-    /// @return false if the file already had this content and was not touched
+    /// @return false if the file already had this content
     public static boolean write(Path file, String content, Set<PosixFilePermission> permissions)
             throws IOException {
         return write(file, content.getBytes(StandardCharsets.UTF_8), permissions);
@@ -49,7 +49,23 @@ public final class DurableFiles {
     /// The same for content in an unknown encoding.
     public static boolean write(Path file, byte[] bytes, Set<PosixFilePermission> permissions)
             throws IOException {
-        return write(file, bytes, permissions, _ -> {});
+        boolean changed =
+                write(file, bytes, permissions, next -> setPermissions(next, permissions));
+        if (!changed) {
+            setPermissions(file, permissions);
+        }
+        return changed;
+    }
+
+    /// Undoes the umask, or a later change.
+    private static void setPermissions(Path file, Set<PosixFilePermission> permissions) {
+        try {
+            if (!Files.getPosixFilePermissions(file).equals(permissions)) {
+                Files.setPosixFilePermissions(file, permissions);
+            }
+        } catch (IOException _) {
+            // The file belongs to another user, or its file system has no permissions.
+        }
     }
 
     /// The same with further attributes. If they cannot be set, the old file stays.

@@ -5,6 +5,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.settings.PackagedBinaries;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,9 +40,14 @@ public final class Programs {
         return Objects.toString(local.at("postgresql", "bin_name", program), program);
     }
 
-    /// Returns `bin_dir`; blank if the `PATH` is searched.
+    /// Returns `bin_dir` or its default; blank if the `PATH` is searched.
     String directory() {
-        return Objects.toString(local.at("postgresql", "bin_dir"), "");
+        String given = Objects.toString(local.at("postgresql", "bin_dir"), "");
+        Path data = Path.of(Objects.toString(local.at("postgresql", "data_dir"), ""));
+        return given.isBlank()
+                ? Objects.toString(
+                        PackagedBinaries.OF_HOST.choose(nameOf("postgres"), searchPath, data), "")
+                : given;
     }
 
     /// Returns the path of an executable, or null if it is not found.

@@ -102,7 +102,8 @@ public final class BaseBackup {
                     layout.walDirectories(),
                     layout.tablespaces(),
                     "replacing it with a base backup of " + source.urlForm());
-            CommandResult result = attempt(instance, source, options, arguments, progress);
+            CommandResult result =
+                    attempt(instance, source, options, arguments, replacement, progress);
             if (result.succeeded()) {
 
                 return null;
@@ -216,6 +217,7 @@ public final class BaseBackup {
             ServerAddress source,
             ProgramOptions options,
             List<String> more,
+            DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
         try (ToolLogin login =
@@ -225,12 +227,12 @@ public final class BaseBackup {
                         instance.settings.replication,
                         instance.settings.database)) {
             Command command =
-                    Command.of(arguments(instance, instance.data.root(), login.conninfo(), options))
+                    Command.of(arguments(instance, Path.of("."), login.conninfo(), options))
                             .plus(more)
                             .with(login.environment())
                             .with("LC_ALL", "C")
                             .onErrorLine(new Meter(progress)::line);
-            return instance.writers.run(command);
+            return replacement.runInside(command);
         }
     }
 

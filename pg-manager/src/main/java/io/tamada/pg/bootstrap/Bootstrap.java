@@ -106,16 +106,26 @@ public final class Bootstrap {
                 instance.intents.delete();
             }
             DataReplacement replacement = DataReplacement.of(instance, Intent.Kind.BOOTSTRAP);
+            String obstacle = DataReplacement.obstacle(instance);
+            if (obstacle != null) {
+                return obstacle;
+            }
             Path wal = custom == null ? instance.settings.bootstrap.initdb().walDirectory() : null;
             replacement.start(
                     wal == null ? List.of() : List.of(wal),
                     List.of(),
                     "it is left over from an interrupted clone or bootstrap");
-            memory.creation.hasCreated(replacement.intent());
-            String problem =
-                    custom == null
-                            ? initdb(instance, progress)
-                            : custom(instance, custom, progress);
+            String problem;
+            try {
+                problem =
+                        custom == null
+                                ? initdb(instance, replacement, progress)
+                                : custom(instance, custom, replacement, progress);
+            } finally {
+                if (!replacement.isDisplaced()) {
+                    memory.creation.hasCreated(replacement.intent());
+                }
+            }
             if (problem == null) {
                 instance.data.sync();
                 instance.intents.write(replacement.intent().recovering(timeline(instance)));
@@ -172,10 +182,11 @@ public final class Bootstrap {
         }
     }
 
-    private static @Nullable String initdb(PostgresInstance instance, TaskProgress progress)
+    private static @Nullable String initdb(
+            PostgresInstance instance, DataReplacement replacement, TaskProgress progress)
             throws IOException, InterruptedException {
         progress.state(PostgresState.INITIALIZING);
-        String problem = Initdb.run(instance);
+        String problem = Initdb.run(instance, replacement);
         if (problem != null) {
             progress.state(PostgresState.INITDB_FAILED);
             return problem;
@@ -193,7 +204,10 @@ public final class Bootstrap {
     }
 
     private static @Nullable String custom(
-            PostgresInstance instance, BootstrapSettings.Custom method, TaskProgress progress)
+            PostgresInstance instance,
+            BootstrapSettings.Custom method,
+            DataReplacement replacement,
+            TaskProgress progress)
             throws IOException, InterruptedException {
         progress.state(PostgresState.CUSTOM_BOOTSTRAP);
         List<String> argv = new ArrayList<>(ShellWords.split(method.command()));
@@ -203,7 +217,9 @@ public final class Bootstrap {
         }
         // The method's own options are passed even with no_params.
         method.arguments().forEach((name, value) -> argv.add("--" + name + "=" + value));
-        CommandResult result = instance.writers.run(Command.of(argv).onErrorLine(progress::detail));
+        CommandResult result =
+                replacement.runMethod(
+                        Command.of(argv).onErrorLine(progress::detail), method.mountsData());
         if (!result.succeeded()) {
             progress.state(PostgresState.CUSTOM_BOOTSTRAP_FAILED);
             return result.problem("bootstrap method " + method.name());

@@ -42,8 +42,8 @@ public final class Cloning {
     }
 
     /// Clones into a directory that is empty or contains the leftovers of a recorded operation. A
-    /// complete cluster is also replaced, as `PostgresTask.Clone` specifies, but the engine never
-    /// requests that.
+    /// complete cluster is also replaced, as `PostgresTask.Clone` specifies, unless it has appeared
+    /// since a probe found none.
     public TaskResult clone(
             PostgresInstance instance,
             Upstream source,
@@ -60,12 +60,18 @@ public final class Cloning {
                 DataRemoval.moveAside(instance.data, left);
                 instance.intents.delete();
             }
+            DataReplacement replacement = DataReplacement.of(instance, Intent.Kind.CLONE);
+            if (memory.creation.takeSeenEmpty()
+                    && instance.data.hasData()
+                    && !instance.intents.kind().fills()) {
+                return new TaskResult.Failed("data has appeared in " + instance.data.root(), true);
+            }
             String obstacle =
                     instance.data.hasData() || !Files.isDirectory(instance.data.root())
                             ? null
                             : DataReplacement.obstacle(instance);
             return obstacle == null
-                    ? replace(instance, source, baseBackupOnly, progress)
+                    ? replace(instance, source, baseBackupOnly, replacement, progress)
                     : new TaskResult.Failed(obstacle, false);
         } catch (IOException e) {
             return new TaskResult.Failed("could not create the replica: " + e, true);
@@ -81,15 +87,17 @@ public final class Cloning {
             TaskProgress progress)
             throws InterruptedException {
         List<Path> kept;
+        DataReplacement replacement;
         try {
-            Intent intent = DataReplacement.of(instance, Intent.Kind.CLONE).intent();
+            replacement = DataReplacement.of(instance, Intent.Kind.CLONE);
+            Intent intent = replacement.intent();
             kept =
                     Leftovers.moveAside(
                             instance, targets(instance, source, baseBackupOnly, intent), intent);
         } catch (IOException e) {
             return new TaskResult.Failed("could not make room for the copy: " + e, true);
         }
-        TaskResult result = replace(instance, source, baseBackupOnly, progress);
+        TaskResult result = replace(instance, source, baseBackupOnly, replacement, progress);
         return result.succeeded() && !kept.isEmpty()
                 ? new TaskResult.Succeeded("files that were in the way are kept in " + kept)
                 : result;
@@ -112,6 +120,7 @@ public final class Cloning {
             PostgresInstance instance,
             Upstream source,
             boolean baseBackupOnly,
+            DataReplacement replacement,
             TaskProgress progress)
             throws InterruptedException {
         String obstacle = obstacle(instance);
@@ -133,7 +142,12 @@ public final class Cloning {
         memory.callbacks.dataRemoved();
         progress.state(PostgresState.CREATING_REPLICA);
         try {
-            return byMethods(instance, source, methods(instance, source, baseBackupOnly), progress);
+            return byMethods(
+                    instance,
+                    source,
+                    methods(instance, source, baseBackupOnly),
+                    replacement,
+                    progress);
         } catch (IOException e) {
             return new TaskResult.Failed("could not create the replica: " + e, true);
         } finally {
@@ -230,11 +244,11 @@ public final class Cloning {
             PostgresInstance instance,
             Upstream source,
             List<ReplicaMethod> methods,
+            DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
         ServerAddress address = RecoverySettings.address(source, instance.settings);
         List<String> problems = new ArrayList<>();
-        DataReplacement replacement = DataReplacement.of(instance, Intent.Kind.CLONE);
         for (ReplicaMethod method : methods) {
             String problem = by(instance, address, method, replacement, progress);
             if (problem == null) {
@@ -291,7 +305,7 @@ public final class Cloning {
         }
         if (method.keepData()) {
             replacement.startInPlace();
-            return runs(instance, address, method, progress);
+            return runs(instance, address, method, replacement, progress);
         }
         List<Path> tablespaces =
                 address == null
@@ -304,7 +318,7 @@ public final class Cloning {
                                 .tablespaces();
         replacement.start(List.of(), tablespaces, "creating a replica with " + method.name());
         try {
-            String problem = runs(instance, address, method, progress);
+            String problem = runs(instance, address, method, replacement, progress);
             if (problem != null) {
                 replacement.abandon(method.name() + " did not finish");
             }
@@ -319,6 +333,7 @@ public final class Cloning {
             PostgresInstance instance,
             @Nullable ServerAddress address,
             ReplicaMethod.CustomMethod method,
+            DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
         ServerAddress source = address == null ? instance.settings.listen : address;
@@ -332,10 +347,11 @@ public final class Cloning {
             argv.addAll(arguments(instance, method, address == null ? "" : login.conninfo()));
             progress.detail(method.name());
             CommandResult result =
-                    instance.writers.run(
+                    replacement.runMethod(
                             Command.of(argv)
                                     .with(login.environment())
-                                    .onErrorLine(progress::detail));
+                                    .onErrorLine(progress::detail),
+                            method.mountsData());
             if (result.succeeded()) {
                 instance.data.finished();
             }

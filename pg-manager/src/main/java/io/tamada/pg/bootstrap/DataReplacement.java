@@ -1,6 +1,9 @@
 package io.tamada.pg.bootstrap;
 
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.process.CheckedDirectories;
+import io.tamada.pg.process.Command;
+import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.DataRemoval;
@@ -19,12 +22,14 @@ import org.jspecify.annotations.Nullable;
 public final class DataReplacement {
 
     private final PostgresInstance instance;
+    private final CheckedDirectories checked;
     private Intent intent;
 
     /// The tablespace locations that were empty before the tool ran.
     private List<Path> vacant = List.of();
 
-    private DataReplacement(PostgresInstance instance, Intent intent) {
+    private DataReplacement(PostgresInstance instance, CheckedDirectories checked, Intent intent) {
+        this.checked = checked;
         this.instance = instance;
         this.intent = intent;
     }
@@ -49,22 +54,68 @@ public final class DataReplacement {
     /// Plans the replacement of the directory's content. Changes nothing yet.
     public static DataReplacement of(PostgresInstance instance, Intent.Kind kind)
             throws IOException, InterruptedException {
+        CheckedDirectories checked = new CheckedDirectories();
+        checked.add(List.of(instance.data.root()));
+        Intent intent = plan(instance, kind);
+        checked.add(intent.walDirectories());
+        checked.add(intent.tablespaces());
+        checked.add(intent.links().values());
+        return new DataReplacement(instance, checked, intent);
+    }
+
+    private static Intent plan(PostgresInstance instance, Intent.Kind kind)
+            throws IOException, InterruptedException {
         Intent earlier = instance.intents.read();
         if (earlier != null && earlier.kind().fills()) {
-            return new DataReplacement(instance, earlier.as(kind));
+            return earlier.as(kind);
         }
         String version = instance.version().majorText();
         if (instance.data.isEmpty()) {
-            return new DataReplacement(
-                    instance,
-                    Intent.of(kind, version, earlier == null ? Map.of() : earlier.links()));
+            return Intent.of(kind, version, earlier == null ? Map.of() : earlier.links());
         }
         Intent old = Intent.of(kind, version, instance.data.links());
+        return old.covering(old.walLinks(), old.tablespaceLinks())
+                .covering(List.of(), instance.data.legacyTablespaces());
+    }
 
-        return new DataReplacement(
-                instance,
-                old.covering(old.walLinks(), old.tablespaceLinks())
-                        .covering(List.of(), instance.data.legacyTablespaces()));
+    /// Runs one of PostgreSQL's programs in the data directory, which it must know as `.`. Whatever
+    /// is mounted on the path later is then out of its reach. It does not clean up, because it
+    /// knows the other directories by their paths.
+    CommandResult runInside(Command program) throws IOException, InterruptedException {
+        Path root = instance.data.root();
+        boolean created = Files.notExists(root);
+        checked.pin(DurableFiles.createDirectories(root));
+        List<String> more = instance.version().atLeast(100_000) ? List.of("--no-clean") : List.of();
+        CommandResult result = instance.writers.run(program.plus(more).in(root), checked);
+        checked.unpin(root);
+        if (created && result.succeeded()) {
+            // pg_basebackup gives the source's group access only to directories that it creates.
+            Files.setPosixFilePermissions(
+                    root, Files.getPosixFilePermissions(root.resolve("global")));
+        }
+        return result;
+    }
+
+    /// Runs a user's method, which knows the data directory by its path.
+    ///
+    /// @param mounts whether the method itself mounts a volume there
+    CommandResult runMethod(Command method, boolean mounts)
+            throws IOException, InterruptedException {
+        if (!mounts) {
+            return instance.writers.run(method, checked);
+        }
+        checked.verify();
+        CommandResult result = instance.writers.run(method);
+        if (result.succeeded()) {
+            checked.renew();
+        }
+        checked.verify();
+        return result;
+    }
+
+    /// Whether the paths have stopped leading to the directories of this attempt.
+    boolean isDisplaced() {
+        return checked.hasChanged();
     }
 
     public Intent intent() {
@@ -75,17 +126,21 @@ public final class DataReplacement {
     /// that are empty are added to the intent.
     public void start(Collection<Path> wal, Collection<Path> tablespaces, String why)
             throws IOException {
+        checked.add(wal);
+        checked.add(tablespaces);
         startInPlace();
-        DataRemoval.delete(instance.data, intent, why);
+        DataRemoval.delete(instance.data, intent, checked, why);
         vacant = empty(Stream.concat(tablespaces.stream(), intent.tablespaceLinks().stream()));
         intent =
                 intent.covering(
                         empty(Stream.concat(wal.stream(), intent.walLinks().stream())), vacant);
+        checked.verify();
         instance.intents.write(intent);
     }
 
     /// For a method that updates the existing files.
     void startInPlace() throws IOException {
+        checked.verify();
         instance.intents.write(intent);
         instance.data.forgetLegacyTablespaces();
     }
@@ -109,9 +164,10 @@ public final class DataReplacement {
                     instance.data,
                     Intent.of(intent.kind(), instance.data.version().majorText(), Map.of())
                             .covering(List.of(), vacant),
+                    checked,
                     why);
         }
-        DataRemoval.delete(instance.data, intent, why);
+        DataRemoval.delete(instance.data, intent, checked, why);
         intent = Intent.of(intent.kind(), intent.version(), intent.links());
         if (intent.links().isEmpty()) {
             instance.intents.delete();

@@ -25,7 +25,7 @@ final class Initdb {
     private Initdb() {}
 
     /// Returns null on success, otherwise the reason.
-    static @Nullable String run(PostgresInstance instance)
+    static @Nullable String run(PostgresInstance instance, DataReplacement replacement)
             throws IOException, InterruptedException {
         List<String> forbidden = instance.settings.bootstrap.initdb().forbidden(FORBIDDEN);
         if (!forbidden.isEmpty()) {
@@ -37,12 +37,7 @@ final class Initdb {
             return missing;
         }
         Credentials superuser = instance.settings.superuser;
-        List<String> argv =
-                new ArrayList<>(
-                        List.of(
-                                instance.binaries.path("initdb"),
-                                "-D",
-                                instance.data.root().toString()));
+        List<String> argv = new ArrayList<>(List.of(instance.binaries.path("initdb"), "-D", "."));
         if (superuser.username() != null) {
             argv.add("--username=" + superuser.username());
         }
@@ -53,7 +48,10 @@ final class Initdb {
                 argv.addAll(authentication(instance));
                 argv.add("--pwfile=" + password);
             }
-            CommandResult result = instance.writers.run(Command.of(argv));
+            CommandResult result = replacement.runInside(Command.of(argv));
+            if (!result.succeeded()) {
+                replacement.abandon("initdb has failed");
+            }
             return result.succeeded() ? null : result.problem("initdb");
         } finally {
             if (password != null) {

@@ -45,6 +45,7 @@ final class ConfigWriter {
 
     private final ServerRuntimeState memory;
     private final ConfigGate gate;
+    private final StreamLogin login;
     private volatile List<String> recoveryProblems = List.of();
     private volatile List<Problem> logged = List.of();
 
@@ -63,7 +64,8 @@ final class ConfigWriter {
         }
     }
 
-    ConfigWriter(ServerRuntimeState memory, ConfigGate gate) {
+    ConfigWriter(ServerRuntimeState memory, ConfigGate gate, StreamLogin login) {
+        this.login = login;
         this.memory = memory;
         this.gate = gate;
     }
@@ -148,15 +150,15 @@ final class ConfigWriter {
 
     RecoverySettings ofRunningStandby(PostgresInstance instance, Upstream upstream, boolean leading)
             throws InterruptedException {
+        RecoverySettings wanted =
+                RecoverySettings.standby(
+                        instance.settings,
+                        memory.ordered.cluster(),
+                        instance.version(),
+                        upstream,
+                        leading);
         return TargetTimeline.asStarted(
-                instance,
-                gate.usable(
-                        RecoverySettings.standby(
-                                instance.settings,
-                                memory.ordered.cluster(),
-                                instance.version(),
-                                upstream,
-                                leading)));
+                instance, login.usable(instance, upstream, gate.usable(wanted)));
     }
 
     void writeAll(PostgresInstance instance, Plan plan, @Nullable RecoverySettings recovery)

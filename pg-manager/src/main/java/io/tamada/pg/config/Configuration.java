@@ -76,7 +76,16 @@ public final class Configuration implements AutoCloseable {
         this.current = current;
         time = background.time();
         gate = new ConfigGate(background, this::trialEnded);
-        writer = new ConfigWriter(memory, gate);
+        writer =
+                new ConfigWriter(
+                        memory,
+                        gate,
+                        new StreamLogin(
+                                background,
+                                () -> {
+                                    memory.files.requestRewrite();
+                                    changes.notifyListeners();
+                                }));
         rewrites =
                 new Reconciler(
                         time,

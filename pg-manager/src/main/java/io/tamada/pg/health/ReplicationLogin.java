@@ -13,16 +13,12 @@ import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that a streaming standby could log in to its upstream again. The stream outlives a change
 /// of the password or the access rules, so the mistake would show only in the next failover.
 final class ReplicationLogin {
-
-    private static final Duration DELAY_FIRST = Duration.ofSeconds(30);
-    private static final Duration DELAY_MAX = Duration.ofMinutes(10);
 
     private final TimeSource time;
     private volatile @Nullable Refusal refusal;
@@ -66,10 +62,7 @@ final class ReplicationLogin {
                 return List.of();
             }
 
-            Duration delay =
-                    same == null
-                            ? DELAY_FIRST
-                            : Collections.min(List.of(same.delay().multipliedBy(4), DELAY_MAX));
+            Duration delay = Logins.delayAfter(e, same == null ? Duration.ZERO : same.delay());
             String text =
                     "a new replication connection to "
                             + address.urlForm()

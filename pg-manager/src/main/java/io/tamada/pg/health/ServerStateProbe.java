@@ -179,6 +179,7 @@ public final class ServerStateProbe {
         }
         try {
             if (!instance.data.hasData() || instance.intents.kind().fills()) {
+                memory.creation.seenEmpty();
                 return new LocalPostgres.NoData(DataReplacement.obstacle(instance));
             }
         } catch (IOException e) {

@@ -39,9 +39,13 @@ public final class Logins {
 
     /// @param postgresql the effective `postgresql` section
     public Logins(String scope, MemberName name, ConfigDocument postgresql) {
-        instance =
+        this(
                 PostgresInstance.detached(
-                        ServerSettings.of(scope, name, postgresql, ConfigDocument.EMPTY));
+                        ServerSettings.of(scope, name, postgresql, ConfigDocument.EMPTY)));
+    }
+
+    public Logins(PostgresInstance instance) {
+        this.instance = instance;
     }
 
     /// Whether a promotion changes the access rules, so that a login to a standby proves nothing.
@@ -74,10 +78,13 @@ public final class Logins {
 
     /// Logs in as a standby does.
     public void replicate(String host, int port) throws SQLException {
+        replicate(new ServerAddress(host, Integer.toString(port)));
+    }
+
+    public void replicate(ServerAddress address) throws SQLException {
         var _ =
                 attempt(
-                        SourceCheck.replication(
-                                        instance, new ServerAddress(host, Integer.toString(port)))
+                        SourceCheck.replication(instance, address)
                                 .withTimeout(Duration.ofSeconds(15)),
                         session -> session.one("IDENTIFY_SYSTEM"));
     }
@@ -146,6 +153,16 @@ public final class Logins {
         return Sql.isLoginRefused(e)
                 || e.getCause() instanceof SSLHandshakeException
                 || Set.of("42501", "3D000").contains(String.valueOf(e.getSQLState()));
+    }
+
+    /// Returns how long to wait after a failed login, because repeated failures lock an account
+    /// under LDAP or fail2ban. Other causes, such as a server without TLS, are retried sooner.
+    ///
+    /// @param last the previous delay; zero after the first failure
+    public static Duration delayAfter(SQLException e, Duration last) {
+        boolean rejected = String.valueOf(e.getSQLState()).startsWith("28");
+        return Duration.ofSeconds(
+                Math.clamp(last.toSeconds() * (rejected ? 4 : 2), rejected ? 30 : 5, 600));
     }
 
     /// Whether the server cannot be reached.

@@ -157,6 +157,10 @@ public final class CommandRunner {
 
     /// Removes the agent's own environment variables, which may contain secrets.
     public static void filter(Map<String, String> environment) {
+        // The launcher's limit is for the JVM alone.
+        if (Boolean.getBoolean("tamada.own_arena_limit")) {
+            environment.remove("MALLOC_ARENA_MAX");
+        }
         environment
                 .keySet()
                 .removeIf(name ->

@@ -4,8 +4,11 @@ import io.tamada.ha.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// Runs the programs that write to a directory, one at a time. Each is recorded before it starts,
@@ -13,6 +16,8 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class DataWriters {
 
     private static final System.Logger LOG = System.getLogger(DataWriters.class.getName());
+
+    private static final Duration WATCH_INTERVAL = Duration.ofMillis(10);
 
     private final Path directory;
     private final Path file;
@@ -33,6 +38,38 @@ public final class DataWriters {
         } catch (InterruptedException e) {
             boolean _ = kill();
             throw e;
+        }
+    }
+
+    /// The same, and kills the program, before it can clean up, if one of these directories
+    /// changes.
+    ///
+    /// @throws IOException in that case
+    public CommandResult run(Command command, CheckedDirectories checked)
+            throws IOException, InterruptedException {
+        checked.verify();
+        CountDownLatch ended = new CountDownLatch(1);
+        Thread.ofVirtual().name("watch-directories").start(() -> watch(checked, ended));
+        try {
+            CommandResult result = run(command);
+            checked.verify();
+            return result;
+        } finally {
+            ended.countDown();
+        }
+    }
+
+    private void watch(CheckedDirectories checked, CountDownLatch ended) {
+        try {
+            while (!ended.await(WATCH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                Optional<ProcessFamily> family =
+                        checked.hasChanged() ? recorded() : Optional.empty();
+                if (family.isPresent() && ended.getCount() > 0) {
+                    boolean _ = family.get().kill();
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 

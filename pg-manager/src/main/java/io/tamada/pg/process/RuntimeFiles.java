@@ -32,6 +32,11 @@ public final class RuntimeFiles {
         return Path.of(lease(dataDirectory) + ".server");
     }
 
+    /// Returns the file with the timer of the watchdog. The lease guard derives the same name.
+    public static Path watchdog(Path dataDirectory) {
+        return Path.of(lease(dataDirectory) + ".watchdog");
+    }
+
     /// Returns the record of [DataWriters].
     static Path writer(Path directory) {
         return Path.of(lease(directory) + ".writer");

@@ -54,6 +54,9 @@ public final class CrashRecovery {
                                     "-D",
                                     instance.data.root().toString()));
             argv.addAll(lastOptions(instance));
+            if (Files.exists(instance.files.conf())) {
+                argv.add("--config-file=" + instance.files.conf());
+            }
             // A rewind needs the old WAL, and the archive gets its share later.
             Backlog.retention(instance.version())
                     .forEach((name, value) -> argv.addAll(List.of("-c", name + "=" + value)));
@@ -85,13 +88,17 @@ public final class CrashRecovery {
     public static List<String> options(String opts) {
         List<String> result = new ArrayList<>();
         Matcher m = QUOTED.matcher(opts);
+        boolean afterC = false;
         while (m.find()) {
             String word = m.group(1);
             int equals = word.indexOf('=');
-            if (word.startsWith("--") && equals > 0) {
+            if ((afterC || word.startsWith("--") || word.startsWith("-c")) && equals > 0) {
                 result.add("-c");
-                result.add(word.substring(2, equals).replace('-', '_') + word.substring(equals));
+                result.add(
+                        word.substring(afterC ? 0 : 2, equals).replace('-', '_')
+                                + word.substring(equals));
             }
+            afterC = word.equals("-c");
         }
         return result;
     }

@@ -288,6 +288,7 @@ public final class Rewind {
     private static void finish(PostgresInstance instance) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
+                instance.files.restoreBackups();
                 instance.files.markStandby(instance.version());
                 Files.deleteIfExists(instance.data.file("promote"));
                 // pg_rewind has flushed everything else.

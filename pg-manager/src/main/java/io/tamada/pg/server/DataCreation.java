@@ -3,6 +3,7 @@ package io.tamada.pg.server;
 import io.tamada.ha.model.SystemId;
 import io.tamada.pg.storage.Intent;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// The progress of a bootstrap or a clone.
@@ -19,6 +20,18 @@ public final class DataCreation {
     private final Object directory = new Object();
 
     private volatile @Nullable SystemId cluster;
+
+    private final AtomicBoolean seenEmpty = new AtomicBoolean();
+
+    /// Called when a probe finds no data.
+    public void seenEmpty() {
+        seenEmpty.set(true);
+    }
+
+    /// Whether a probe has found no data since this was last asked, or data was created.
+    public boolean takeSeenEmpty() {
+        return seenEmpty.getAndSet(false);
+    }
 
     /// Returns the cluster to which a copy must belong; null if it is unknown.
     public @Nullable SystemId cluster() {
@@ -58,6 +71,7 @@ public final class DataCreation {
     }
 
     public void fillEnds() {
+        seenEmpty.set(false);
         filling(false);
     }
 

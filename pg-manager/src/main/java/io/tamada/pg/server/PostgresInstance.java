@@ -6,6 +6,7 @@ import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.DataWriters;
 import io.tamada.pg.process.HostException;
+import io.tamada.pg.process.Mounts;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
@@ -141,11 +142,8 @@ public final class PostgresInstance {
         if (Files.exists(directory)) {
             return Files.isWritable(directory) ? null : "data directory " + directory + notOurs();
         }
-        Path parent = directory.getParent();
-        while (parent != null && !Files.exists(parent)) {
-            parent = parent.getParent();
-        }
-        return parent != null && Files.isWritable(parent)
+        Path parent = Mounts.nearestExisting(directory);
+        return Files.isWritable(parent)
                 ? null
                 : "cannot create data directory " + directory + ": " + parent + notOurs();
     }

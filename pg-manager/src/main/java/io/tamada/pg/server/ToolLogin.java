@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /// The login of a PostgreSQL tool, without secrets on its command line. Uses a temporary password
 /// file.
@@ -20,6 +21,9 @@ public final class ToolLogin implements AutoCloseable {
     /// Not the member's name: a base backup with that name would count as the synchronous standby
     /// and acknowledge commits for data that cannot be promoted yet.
     private static final String PROGRAM = "tamada";
+
+    private static final Set<String> FILES =
+            Set.of("sslcert", "sslkey", "sslrootcert", "sslcrl", "sslcrldir");
 
     private final Path directory;
     private final String conninfo;
@@ -38,6 +42,13 @@ public final class ToolLogin implements AutoCloseable {
                 ConnInfo.to(address, role, database)
                         .put("application_name", PROGRAM)
                         .without("sslpassword");
+        // The tool may run in another working directory.
+        role.tls()
+                .forEach((key, value) -> {
+                    if (FILES.contains(key) && !value.isEmpty() && Files.exists(Path.of(value))) {
+                        info.put(key, Path.of(value).toAbsolutePath().toString());
+                    }
+                });
         String text = info.text(instance.version());
         if (role.sslPassword() != null) {
             // A service file is the only way to keep sslpassword off the command line.

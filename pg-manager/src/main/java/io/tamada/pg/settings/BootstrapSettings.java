@@ -26,6 +26,7 @@ public record BootstrapSettings(
             String name,
             String command,
             boolean noParams,
+            boolean mountsData,
             boolean keepExistingRecoveryConf,
             Map<String, String> recoveryConf,
             Map<String, String> arguments) {}
@@ -34,6 +35,7 @@ public record BootstrapSettings(
             List.of(
                     "command",
                     "no_params",
+                    "mounts_data",
                     "keep_existing_recovery_conf",
                     "recovery_conf",
                     "scope",
@@ -64,6 +66,7 @@ public record BootstrapSettings(
                 method,
                 command,
                 section.flag("no_params", false),
+                section.flag("mounts_data", false),
                 section.flag("keep_existing_recovery_conf", false),
                 section.texts("recovery_conf"),
                 section.methodOptions(RESERVED));

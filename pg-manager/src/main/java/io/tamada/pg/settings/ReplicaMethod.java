@@ -20,13 +20,15 @@ public sealed interface ReplicaMethod {
     /// @param noLeader whether it works without a running source; formerly `no_master`
     /// @param noParams whether it gets only the options of its section
     /// @param keepData whether the agent leaves the data directory untouched before and after it
+    /// @param mountsData whether it mounts a volume on the data directory
     record CustomMethod(
             String name,
             String command,
             Map<String, String> options,
             boolean noLeader,
             boolean noParams,
-            boolean keepData)
+            boolean keepData,
+            boolean mountsData)
             implements ReplicaMethod {}
 
     /// Parses the subsection of `postgresql` with the given name.
@@ -39,9 +41,10 @@ public sealed interface ReplicaMethod {
         return new CustomMethod(
                 name,
                 section.text("command", name),
-                section.methodOptions(List.of("command")),
+                section.methodOptions(List.of("command", "mounts_data")),
                 section.flag("no_leader", false) || section.flag("no_master", false),
                 section.flag("no_params", false),
-                section.flag("keep_data", false));
+                section.flag("keep_data", false),
+                section.flag("mounts_data", false));
     }
 }

@@ -100,8 +100,12 @@ public final class ServerSettings {
                 Path.of(tree.text("config_dir", dataDir.toString())).toAbsolutePath().normalize();
         configBaseName = tree.text(PostgresKeys.CONFIG_BASE_NAME);
         String bin = tree.text("bin_dir");
-        binDir = bin == null || bin.isBlank() ? null : Path.of(bin);
         binNames = tree.texts("bin_name");
+        binDir =
+                bin == null || bin.isBlank()
+                        ? PackagedBinaries.OF_HOST.choose(
+                                serverProgram(), System.getenv().getOrDefault("PATH", ""), dataDir)
+                        : Path.of(bin).toAbsolutePath();
         String custom = tree.text("custom_conf");
         customConf = custom == null || custom.isBlank() ? null : custom;
         pgpass =

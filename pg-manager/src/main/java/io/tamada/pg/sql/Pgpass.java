@@ -3,6 +3,7 @@ package io.tamada.pg.sql;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.Credentials;
 import io.tamada.pg.Secret;
+import io.tamada.pg.process.Mounts;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -84,15 +85,10 @@ public final class Pgpass {
 
     /// Whether the permissions allow [#write].
     public static boolean isWritable(Path file) {
-        Path directory = file.toAbsolutePath().getParent();
-        while (directory != null && !Files.exists(directory)) {
-            directory = directory.getParent();
-        }
+        Path directory = Mounts.nearestExisting(file.toAbsolutePath().resolveSibling("."));
         return !Files.isDirectory(file)
                 && (Files.isWritable(file)
-                        || (directory != null
-                                && Files.isDirectory(directory)
-                                && Files.isWritable(directory)));
+                        || (Files.isDirectory(directory) && Files.isWritable(directory)));
     }
 
     /// Creates the file if it is missing, so that a primary has it when it becomes a standby on a

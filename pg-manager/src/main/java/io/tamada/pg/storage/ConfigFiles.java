@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +39,11 @@ public final class ConfigFiles {
     private static final Pattern ASSIGNMENT = Pattern.compile("([\\w.]+) = '(.*)'");
     private static final Pattern INCLUDE = Pattern.compile("include '(.*)'");
     private static final Pattern ESCAPED = Pattern.compile("''|\\\\.");
+
+    /// Such as `sslpassword=` in a connection string, or `SECRET_KEY=` in a command.
+    private static final Pattern SECRET =
+            Pattern.compile(
+                    "(?im)^[^#\\n]*(password|passphrase_command|secret\\w*|token) *= *'?[^'\\s]");
 
     private final ServerSettings settings;
     private final DataDirectory data;
@@ -102,7 +109,7 @@ public final class ConfigFiles {
             text.append("\n# recovery\n");
             recovery.parameters().forEach((name, value) -> line(text, name, value));
         }
-        return DurableFiles.write(conf(), text.toString(), permissions(conf()));
+        return write(conf(), text.toString());
     }
 
     public static void line(StringBuilder text, String name, String value) {
@@ -247,9 +254,9 @@ public final class ConfigFiles {
         if (Files.exists(conf())) {
             Files.move(conf(), baseConf(), StandardCopyOption.ATOMIC_MOVE);
         } else if (Files.exists(data.file("postgresql.conf"))) {
-            copy(data.file("postgresql.conf"), baseConf(), permissions(baseConf()));
+            write(baseConf(), Files.readAllBytes(data.file("postgresql.conf")));
         } else {
-            DurableFiles.write(baseConf(), "", permissions(baseConf()));
+            write(baseConf(), "");
         }
     }
 
@@ -266,7 +273,7 @@ public final class ConfigFiles {
             throws IOException {
         boolean changed = writeList(ident(), "ident_file", lines, parameters);
         if (!Files.exists(ident())) {
-            DurableFiles.write(ident(), "", permissions(ident()));
+            write(ident(), "");
         }
         return changed;
     }
@@ -279,8 +286,7 @@ public final class ConfigFiles {
         if (lines == null || lines.isEmpty() || !ours) {
             return false;
         }
-        return DurableFiles.write(
-                file, HEADER + "\n" + String.join("\n", lines) + "\n", permissions(file));
+        return write(file, HEADER + "\n" + String.join("\n", lines) + "\n");
     }
 
     /// Appends lines to the file that `initdb` created.
@@ -292,8 +298,7 @@ public final class ConfigFiles {
                 Files.exists(data.file("pg_hba.conf"))
                         ? Files.readString(data.file("pg_hba.conf"))
                         : "";
-        DurableFiles.write(
-                hba(), before + "\n" + String.join("\n", lines) + "\n", permissions(hba()));
+        write(hba(), before + "\n" + String.join("\n", lines) + "\n");
     }
 
     /// Creates or removes the signal files (PostgreSQL 12 and later) or `recovery.conf` (earlier
@@ -315,7 +320,7 @@ public final class ConfigFiles {
         } else {
             StringBuilder text = new StringBuilder();
             recovery.parameters().forEach((name, value) -> line(text, name, value));
-            DurableFiles.write(file, text.toString(), permissions(file));
+            write(file, text.toString());
         }
     }
 
@@ -344,24 +349,28 @@ public final class ConfigFiles {
     public void saveBackups() throws IOException {
         for (Map.Entry<Path, Path> e : backups().entrySet()) {
             if (Files.isRegularFile(e.getKey())) {
-                copy(e.getKey(), e.getValue(), DurableFiles.permissionsIn(data.root()));
+                write(e.getValue(), Files.readAllBytes(e.getKey()));
             }
         }
     }
 
-    /// Restores the files that a clone did not copy.
+    /// Restores the files that a clone or rewind did not copy, and fits the base file to this host.
     public void restoreBackups() throws IOException {
+        Set<Path> restored = new HashSet<>();
         for (Map.Entry<Path, Path> e : backups().entrySet()) {
             if (!Files.exists(e.getKey()) && Files.isRegularFile(e.getValue())) {
                 Files.createDirectories(settings.configDir);
-                copy(e.getValue(), e.getKey(), permissions(e.getKey()));
+                write(e.getKey(), Files.readAllBytes(e.getValue()));
+                restored.add(e.getKey());
             }
         }
-    }
-
-    private static void copy(Path from, Path to, Set<PosixFilePermission> permissions)
-            throws IOException {
-        DurableFiles.write(to, Files.readAllBytes(from), permissions);
+        Path base = settings.customConf == null ? included(null) : null;
+        if (base != null && (restored.contains(base) || base.startsWith(data.root()))) {
+            write(
+                    base,
+                    new InheritedConf(settings.configDir, data.root())
+                            .fitted(Files.readAllBytes(base)));
+        }
     }
 
     private Map<Path, Path> backups() {
@@ -374,9 +383,24 @@ public final class ConfigFiles {
         return result;
     }
 
-    private Set<PosixFilePermission> permissions(Path file) {
-        return file.startsWith(data.root())
-                ? DurableFiles.permissionsIn(data.root())
-                : DurableFiles.OWNER_ONLY;
+    private boolean write(Path file, String text) throws IOException {
+        return write(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private boolean write(Path file, byte[] content) throws IOException {
+        return DurableFiles.write(file, content, permissions(file, content));
+    }
+
+    /// Outside the data directory, the modes are those of Debian, whose `psql` reads the parameters
+    /// as the user who calls it.
+    private Set<PosixFilePermission> permissions(Path file, byte[] content) {
+        if (file.startsWith(data.root())) {
+            return DurableFiles.permissionsIn(data.root());
+        }
+        boolean secret =
+                file.equals(hba())
+                        || file.equals(ident())
+                        || SECRET.matcher(new String(content, StandardCharsets.ISO_8859_1)).find();
+        return PosixFilePermissions.fromString(secret ? "rw-r-----" : "rw-r--r--");
     }
 }

@@ -1,10 +1,17 @@
 package io.tamada.pg.storage;
 
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.process.CheckedDirectories;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +33,10 @@ public final class DataRemoval {
     private DataRemoval() {}
 
     /// Deletes the content. The directories themselves stay, because they may be mount points.
-    public static void delete(DataDirectory data, Intent intent, String why) throws IOException {
+    public static void delete(
+            DataDirectory data, Intent intent, CheckedDirectories checked, String why)
+            throws IOException {
+        checked.verify();
         if (!data.isEmpty()) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -39,14 +49,66 @@ public final class DataRemoval {
             DurableFiles.sync(data.file("global"));
         }
         for (Path directory : intent.walDirectories()) {
-            deleteContent(directory);
+            deleteEntries(directory, _ -> true, checked);
         }
         for (Path location : intent.tablespaces()) {
-            for (Path entry : covered(location, intent)) {
+            deleteEntries(location, intent::coversInTablespace, checked);
+        }
+        deleteEntries(data.root(), _ -> true, checked);
+    }
+
+    /// Deletes through the open directory, so that a mount on its path cannot redirect that.
+    private static void deleteEntries(
+            Path directory, DirectoryStream.Filter<Path> covered, CheckedDirectories checked)
+            throws IOException {
+        if (Files.notExists(directory)) {
+            return;
+        }
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, covered)) {
+            checked.verify();
+            boolean _ = deleteEntries(entries);
+        } catch (DirectoryIteratorException e) {
+            throw new IOException("could not list " + directory, e);
+        }
+    }
+
+    /// @return false if the directory is a mount point with `lost+found`
+    private static boolean deleteEntries(DirectoryStream<Path> entries) throws IOException {
+        boolean emptied = true;
+        for (Path entry : entries) {
+            if (entry.endsWith("lost+found")) {
+                emptied = false;
+            } else if (entries instanceof SecureDirectoryStream<Path> open) {
+                deleteEntry(open, entry);
+            } else {
                 deleteTree(entry);
             }
         }
-        deleteContent(data.root());
+        return emptied;
+    }
+
+    private static void deleteEntry(SecureDirectoryStream<Path> open, Path entry)
+            throws IOException {
+        Path name = entry.getFileName();
+        try {
+            if (!open.getFileAttributeView(
+                            name, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .readAttributes()
+                    .isDirectory()) {
+                open.deleteFile(name);
+                return;
+            }
+            try (DirectoryStream<Path> below =
+                    open.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
+                if (deleteEntries(below)) {
+                    open.deleteDirectory(name);
+                }
+            }
+        } catch (NoSuchFileException _) {
+            // It is gone already.
+        } catch (FileSystemException e) {
+            throw new IOException("could not delete " + entry + ": " + e, e);
+        }
     }
 
     private static List<Path> covered(Path location, Intent intent) throws IOException {

@@ -1,6 +1,7 @@
 package io.tamada.pg.storage;
 
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.process.Mounts;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.RuntimeFiles;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Stores an [Intent] on disk, so that it survives a crash of the agent or the host.
@@ -54,6 +57,9 @@ public final class IntentFile {
         intent.tablespaces()
                 .forEach(path -> p.setProperty("tablespace." + p.size(), path.toString()));
         intent.links().forEach((name, path) -> p.setProperty("link." + name, path.toString()));
+        Stream.of(Set.of(data.root()), intent.walDirectories(), intent.tablespaces())
+                .flatMap(Set::stream)
+                .forEach(path -> p.setProperty("mount." + path, Mounts.of(path).point()));
         StringWriter text = new StringWriter();
         p.store(
                 text,
@@ -88,8 +94,12 @@ public final class IntentFile {
                     return read(file);
                 }
             } catch (IOException | IllegalArgumentException e) {
+                // The task that has finished the work may have just deleted the file.
+                boolean deleted =
+                        e instanceof NoSuchFileException gone
+                                && file.toString().equals(gone.getFile());
                 LOG.log(
-                        System.Logger.Level.WARNING,
+                        deleted ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
                         "Ignoring intent file {0}: {1}",
                         file,
                         e.toString());
@@ -111,12 +121,15 @@ public final class IntentFile {
                 new Intent(
                         Intent.Kind.valueOf(p.getProperty("operation", "")),
                         p.getProperty("version", ""),
-                        Set.copyOf(paths(p, "wal.").values()),
-                        Set.copyOf(paths(p, "tablespace.").values()),
+                        directories(p, "wal."),
+                        directories(p, "tablespace."),
                         paths(p, "link."),
                         Integer.parseInt(p.getProperty("timeline", "0")));
         String inode = p.getProperty("inode", "");
-        boolean replaced = !inode.isEmpty() && !inode().isEmpty() && !inode.equals(inode());
+        boolean replaced =
+                inode.isEmpty()
+                        ? !isOnSameMount(p, data.root())
+                        : !inode().isEmpty() && !inode.equals(inode());
         boolean sameBoot = OsProcess.bootId().equals(p.getProperty("boot"));
         return !replaced && stillApplies(intent.kind(), Files.getLastModifiedTime(file), sameBoot)
                 ? intent
@@ -138,6 +151,18 @@ public final class IntentFile {
                             && !data.isEmpty()
                             && (!sameBoot || RewindTraces.isPartial(data, recorded));
         };
+    }
+
+    private static Set<Path> directories(Properties p, String prefix) {
+        return paths(p, prefix).values().stream()
+                .filter(path -> isOnSameMount(p, path))
+                .collect(Collectors.toSet());
+    }
+
+    /// A record does not cover a volume that was mounted later. Those up to 0.4.0 name no mounts.
+    private static boolean isOnSameMount(Properties p, Path directory) {
+        String recorded = p.getProperty("mount." + directory, "");
+        return recorded.isEmpty() || recorded.equals(Mounts.of(directory).point());
     }
 
     private static Map<String, Path> paths(Properties p, String prefix) {

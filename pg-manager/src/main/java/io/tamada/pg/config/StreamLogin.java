@@ -1,0 +1,136 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a standby from giving up a working stream for a login that its upstream refuses, as when
+/// TLS is required on the standbys first. A change of `primary_conninfo` ends the stream, so a new
+/// login to the same upstream is installed only when it has worked, or the stream has ended anyway.
+final class StreamLogin {
+    private static final System.Logger LOG = System.getLogger(StreamLogin.class.getName());
+    private static final String CONNINFO = "primary_conninfo";
+
+    /// What identifies the stream. The rest of the connection string is the login.
+    private static final Pattern IDENTITY =
+            Pattern.compile("(?<= )(host|port|application_name)=\\S*");
+
+    private static final Duration POLL = Duration.ofSeconds(1);
+
+    private final Job job;
+    private final TimeSource time;
+    private final Runnable whenReleased;
+    private @Nullable Change change;
+
+    /// A login that waits to be installed.
+    private final class Change {
+        private final String conninfo;
+        private final ServerSettings settings;
+        private volatile boolean released;
+        private Duration delay = Duration.ZERO;
+        private Deadline retry = Deadline.after(time, delay);
+
+        Change(String conninfo, ServerSettings settings) {
+            this.conninfo = conninfo;
+            this.settings = settings;
+        }
+
+        @Nullable Duration step(PostgresInstance instance, ServerAddress upstream) {
+            if (released) {
+                return null;
+            }
+            if (streams(instance) && (!retry.hasPassed() || isRefused(instance, upstream))) {
+                return POLL;
+            }
+            released = true;
+            whenReleased.run();
+            return null;
+        }
+
+        private boolean isRefused(PostgresInstance instance, ServerAddress upstream) {
+            try {
+                new Logins(instance).replicate(upstream);
+                return false;
+            } catch (SQLException e) {
+                // A server without a free WAL sender says nothing about the login.
+                if (!Logins.isRefusal(e) && !Logins.isUnreachable(e)) {
+                    return false;
+                }
+                if (delay.isZero()) {
+                    LOG.log(
+                            System.Logger.Level.WARNING,
+                            "Replication continues with its previous login until {0} accepts the new one: {1}",
+                            upstream.urlForm(),
+                            Sql.problem(e));
+                }
+                delay = Logins.delayAfter(e, delay);
+                retry = Deadline.after(time, delay);
+                return true;
+            }
+        }
+    }
+
+    /// @param whenReleased must have the files written again
+    StreamLogin(Background background, Runnable whenReleased) {
+        job = background.job("try-replication-login");
+        time = background.time();
+        this.whenReleased = whenReleased;
+    }
+
+    /// Returns the settings that a running standby may get now. Never waits.
+    synchronized RecoverySettings usable(
+            PostgresInstance instance, Upstream upstream, RecoverySettings wanted) {
+        String next = wanted.parameters().getOrDefault(CONNINFO, "");
+        String present = instance.files.writtenRecoverySetting(CONNINFO);
+        ServerAddress address = RecoverySettings.address(upstream, instance.settings);
+        // Before PostgreSQL 13, the change waits for a restart anyway.
+        if (address == null
+                || next.equals(present)
+                || !identity(next).equals(identity(present))
+                || !instance.data.version().atLeast(130_000)) {
+            if (change != null) {
+                change.released = true;
+                change = null;
+            }
+            return wanted;
+        }
+        if (change == null
+                || !change.conninfo.equals(next)
+                || (!change.released && !change.settings.equals(instance.settings))) {
+            Change begun = new Change(next, instance.settings);
+            change = begun;
+            job.repeat(() -> begun.step(instance, address));
+        }
+        return change.released ? wanted : wanted.with(CONNINFO, present);
+    }
+
+    private static List<String> identity(String conninfo) {
+        return IDENTITY.matcher(conninfo).results().map(MatchResult::group).toList();
+    }
+
+    /// A server that is up but cannot be asked is assumed to stream.
+    private static boolean streams(PostgresInstance instance) {
+        try {
+            return "1"
+                    .equals(
+                            instance.sql.one(
+                                    "SELECT count(*) FROM pg_stat_wal_receiver WHERE status = 'streaming'"));
+        } catch (SQLException _) {
+            return Configuration.isReady(instance);
+        }
+    }
+}
