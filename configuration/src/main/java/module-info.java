@@ -4,11 +4,13 @@
 module io.tamada.configuration {
     requires static org.jspecify;
     requires transitive io.tamada.ha;
+    requires java.logging;
     requires org.yaml.snakeyaml;
 
     exports io.tamada.configuration;
     exports io.tamada.configuration.launch to
             io.tamada.agent,
             io.tamada.client,
-            io.tamada.ctl;
+            io.tamada.ctl,
+            io.tamada.dcs.raft;
 }

@@ -151,6 +151,10 @@ static void hear(int device) {
     } else if (count == 0 && armed && last_word == 'V') {
         puts("watchdog: stopped");
         armed = 0;
+    } else if (count == 0 && armed && last_word != 0) {
+        /* The driver takes any other close for a keepalive. */
+        last_word = 0;
+        count_anew();
     }
 }
 

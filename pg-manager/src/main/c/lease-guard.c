@@ -2,11 +2,14 @@
 //
 // The agent starts it and publishes in a file until when the server may accept writes. The guard outlives the agent; a guard that a
 // later agent starts replaces it. All times are readings of CLOCK_BOOTTIME in nanoseconds.
+//
+// A second file says when the watchdog device fires. The guard also stops the server before that, and then disarms the device.
 #include "servers.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -19,6 +22,7 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/timerfd.h>
 #include <time.h>
 #include <unistd.h>
@@ -32,6 +36,8 @@
 #define EXIT_POLL_INTERVAL (5 * MILLISECOND)
 // How often to check whether the agent has restarted the fenced server.
 #define RESTART_POLL_INTERVAL (50 * MILLISECOND)
+// How long after the time for SIGKILL the agent may still disarm the watchdog itself.
+#define AGENT_GRACE (100 * MILLISECOND)
 
 // The file holds two fixed-width records, written alternately, so a torn write leaves the previous record readable.
 #define RECORD_WIDTH 128
@@ -50,6 +56,13 @@ static const char *record_path;
 static int record_file = -1;
 static int agent = -1;
 static int timer = -1;
+static bool logs_to_journal;
+static struct record lease;
+// Armed while the timer of the watchdog device runs.
+static struct record watchdog;
+static char device_path[PATH_MAX];
+// The deadline of the timer that this guard has last dealt with.
+static int64_t disarmed_for;
 
 static int64_t now(void) {
     struct timespec time;
@@ -64,7 +77,7 @@ static void __attribute__((format(printf, 2, 3))) log_line(const char *level, co
     struct tm local;
     clock_gettime(CLOCK_REALTIME, &wall);
     localtime_r(&wall.tv_sec, &local);
-    size_t length = strftime(line, sizeof line, "%Y-%m-%d %H:%M:%S", &local);
+    size_t length = strftime(line, sizeof line, logs_to_journal ? "<4>%F %T" : "%F %T", &local);
     length += (size_t)snprintf(line + length, sizeof line - length, ",%03ld %s: lease guard: ",
             wall.tv_nsec / (long)MILLISECOND, level);
     va_list arguments;
@@ -141,6 +154,34 @@ static bool read_state(struct record *record) {
     return known;
 }
 
+// See TimerRecord.java. A file that another user could have written does not count.
+static void read_watchdog(void) {
+    char path[PATH_MAX];
+    struct stat status;
+    snprintf(path, sizeof path, "%s.watchdog", record_path);
+    watchdog = (struct record){0};
+    int file = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+    if (file < 0) {
+        return;
+    }
+    if (fstat(file, &status) == 0 && status.st_uid == geteuid() && read_file(file, &watchdog)) {
+        ssize_t length = pread(file, device_path, sizeof device_path - 1, 2 * RECORD_WIDTH);
+        device_path[length < 0 ? 0 : length] = 0;
+        device_path[strcspn(device_path, "\n")] = 0;
+        watchdog.armed = watchdog.armed && watchdog.ask_at != disarmed_for;
+    }
+    close(file);
+}
+
+// Reads both files, and returns the earlier deadlines.
+static struct record read_deadlines(void) {
+    read_state(&lease);
+    read_watchdog();
+    struct record record = watchdog.armed && (!lease.armed || watchdog.ask_at < lease.ask_at) ? watchdog : lease;
+    record.sequence = lease.sequence + watchdog.sequence;
+    return record;
+}
+
 // ---- waiting --------------------------------------------------------------------------------------------------------------
 
 // Sleeps until the given time, including time in suspend. Wakes early if the agent exits.
@@ -162,9 +203,7 @@ static int64_t earlier(int64_t a, int64_t b) {
 
 // True if the agent has published a newer record, which may allow it to start the server again.
 static bool is_outdated(const struct record *record) {
-    struct record latest = *record;
-    read_state(&latest);
-    return latest.sequence != record->sequence;
+    return read_deadlines().sequence != record->sequence;
 }
 
 // ---- fencing --------------------------------------------------------------------------------------------------------------
@@ -199,6 +238,34 @@ static int64_t fence(const struct record *record, int64_t at) {
     return at + RESTART_POLL_INTERVAL;
 }
 
+// Spares the host its reset. Opening or closing the device restarts its timer, so the server must have been stopped.
+// Returns false if it must be called again soon.
+static bool disarm_watchdog(int64_t at, int parent) {
+    static bool killed;
+    if (!watchdog.armed || (at < watchdog.ask_at && agent_lives(parent))) {
+        return true;
+    }
+    int device = open(device_path, O_WRONLY | O_APPEND | O_NONBLOCK | O_CLOEXEC);
+    if (device < 0 && errno == EBUSY && at < watchdog.kill_at + SECOND) {
+        // Only one process can have the device open, and the reset would end the agent anyway.
+        if (at >= watchdog.kill_at + AGENT_GRACE && agent_lives(parent) && !killed) {
+            killed = (agent >= 0 ? syscall(SYS_pidfd_send_signal, agent, SIGKILL, NULL, 0) : kill(parent, SIGKILL)) == 0;
+            log_line("WARNING", "the agent holds the watchdog and does not react: killing it");
+        }
+        return false;
+    }
+    if (device >= 0 && write(device, "V", 1) == 1) {
+        log_line("WARNING", "disarming watchdog %s", device_path);
+    } else {
+        log_line("WARNING", "could not disarm watchdog %s: %s", device_path, strerror(errno));
+    }
+    if (device >= 0) {
+        close(device);
+    }
+    disarmed_for = watchdog.ask_at;
+    return true;
+}
+
 // ---- the process ----------------------------------------------------------------------------------------------------------
 
 // Reduces the risk of a late wake-up, as far as privileges allow.
@@ -229,6 +296,15 @@ static void detach(void) {
     tzset();
 }
 
+// See JOURNAL_STREAM in systemd.exec(5).
+static bool is_journal(int file) {
+    const char *stream = getenv("JOURNAL_STREAM");
+    unsigned long long device, inode;
+    struct stat status;
+    return stream && sscanf(stream, "%llu:%llu", &device, &inode) == 2 && fstat(file, &status) == 0 &&
+            status.st_dev == device && status.st_ino == inode;
+}
+
 // Reports readiness to the agent and closes the pipe to it.
 static bool report_ready(void) {
     bool written = write(STDOUT_FILENO, "ready\n", 6) == 6;
@@ -237,8 +313,7 @@ static bool report_ready(void) {
 }
 
 static int watch(int64_t generation, int parent) {
-    struct record record = {0};
-    if (!read_state(&record)) {
+    if (!read_state(&lease)) {
         fprintf(stderr, "lease-guard: %s: could not read a valid state file\n", record_path);
         return 1;
     }
@@ -250,15 +325,18 @@ static int watch(int64_t generation, int parent) {
         bool agent_is_there = agent_lives(parent);
         // Read the clock first: if the guard is paused in between, it must not treat a renewed lease as expired.
         int64_t at = now();
-        read_state(&record);
-        if (record.generation > generation) {
+        struct record record = read_deadlines();
+        if (lease.generation > generation) {
             return 0; // a newer guard has taken over
         }
         hold_recorded();
         int64_t next = at + POLL_INTERVAL;
         if (record.armed && at >= record.ask_at) {
             next = fence(&record, at);
-            if (!agent_is_there && next == at + RESTART_POLL_INTERVAL) {
+            bool stopped = next == at + RESTART_POLL_INTERVAL;
+            if (stopped && (is_outdated(&record) || !disarm_watchdog(at, parent))) {
+                next = at + EXIT_POLL_INTERVAL;
+            } else if (stopped && !agent_is_there) {
                 return 0; // no agent is left to restart the server
             }
         } else if (record.armed) {
@@ -289,6 +367,7 @@ int main(int count, char **arguments) {
         perror("lease-guard: timerfd_create");
         return 1;
     }
+    logs_to_journal = is_journal(STDERR_FILENO);
     detach();
     raise_priority();
     return watch(strtoll(arguments[2], NULL, 10), parent);

@@ -1,5 +1,6 @@
 # The first of three members with the embedded Raft DCS; no external DCS is needed. The other two use this
 # file with their own `name`, addresses and `partner_addrs`. The cluster tolerates the loss of any one member.
+#   tamada --generate-members        writes all three files; see tamada --help
 #   tamada --validate-config FILE    checks the configuration
 #   tamada doctor FILE               also checks the host, the DCS and the other members
 scope: demo
@@ -28,15 +29,11 @@ bootstrap:
       parameters: {max_connections: 100, shared_buffers: 1GB}
   initdb: [data-checksums, {encoding: UTF8}]
 
-# Used if the host has a watchdog device. The default margin of 5 s needs a longer lease.
-watchdog:
-  safety_margin: 1
-
 postgresql:
   listen: 0.0.0.0:5432
   connect_address: 10.0.0.1:5432
   data_dir: /var/lib/postgresql/tamada
-  # bin_dir: /usr/lib/postgresql/17/bin   # default: search the PATH
+  # bin_dir: /usr/lib/postgresql/17/bin   # needed if several versions are installed
   pgpass: /var/lib/tamada/pgpass
   pg_hba:
     - local all all peer

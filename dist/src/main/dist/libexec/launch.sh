@@ -58,7 +58,8 @@ launch() {
         exit 1
     fi
     speak_utf8
-    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}"
+    own_limit=
+    [ -n "${MALLOC_ARENA_MAX:-}" ] || { export MALLOC_ARENA_MAX=1 && own_limit=true; }
     case ${TAMADA_JAVA_OPTS:-} in *AOT*) cache= ;; esac
     [ -z "$tamada_cache_output" ] && fits "$cache" || cache=
     # Diagnostic options, which later JVMs may not know. The intervals keep two idle JVM threads from waking several times a second.
@@ -73,7 +74,7 @@ launch() {
         -Djdk.virtualThreadScheduler.parallelism=8 \
         --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
         -Xlog:disable -Xlog:all=warning,trimnative=off:stderr ${cache:+"-XX:AOTCache=$cache"} ${tamada_cache_output:+"-XX:AOTCacheOutput=$tamada_cache_output"} \
-        "-Dtamada.home=$tamada_home" ${given_locale:+"-Dtamada.lc_all=$given_locale"} ${compat:+-Dtamada.compat=true} \
+        "-Dtamada.home=$tamada_home" ${given_locale:+"-Dtamada.lc_all=$given_locale"} ${compat:+-Dtamada.compat=true} ${own_limit:+-Dtamada.own_arena_limit=true} \
         ${TAMADA_JAVA_OPTS:-} -cp "$class_path" "$main" "$@"
 }
 

@@ -7,6 +7,7 @@ import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.configuration.launch.AdjacentBackends;
+import io.tamada.configuration.launch.SystemdJournal;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.Errors;
 import io.tamada.node.DoctorReport;
@@ -19,6 +20,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.logging.Level;
 
 /// The entry point of the `tamada` command.
 public final class AgentMain {
@@ -93,6 +96,9 @@ public final class AgentMain {
             }
             case SAMPLE, GENERATE ->
                     new GenerateTask(out, err, environment, providers()).run(options);
+            case MEMBERS ->
+                    new MembersTask(out, err, providers())
+                            .run(Objects.requireNonNull(options.members()));
             case DOCTOR ->
                     refusesSystem(System.getProperty("os.name", "")) ? REFUSED : doctor(options);
             case DESCRIBE -> {
@@ -160,7 +166,9 @@ public final class AgentMain {
                             .providers(providers())
                             .host(host)
                             .start();
-            if (!Signals.handle(signal -> stop(node, signal), () -> reload(node))) {
+            ReloadResult result = ReloadResult.of(environment);
+            result.write(true);
+            if (!Signals.handle(signal -> stop(node, signal), () -> result.write(reload(node)))) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "Signal handling is not available in this JVM; SIGTERM terminates the agent without a graceful shutdown");
@@ -181,16 +189,18 @@ public final class AgentMain {
         node.stop();
     }
 
-    private static void reload(TamadaNode node) {
+    private static boolean reload(TamadaNode node) {
         try {
             node.reload();
+            return true;
         } catch (NodeException e) {
             // The node has logged the error and keeps the previous configuration.
+            return false;
         }
     }
 
     private int refused(String why) {
-        err.println("tamada: " + why);
+        err.println(SystemdJournal.STDERR.marked(Level.SEVERE, "tamada: " + why));
         return REFUSED;
     }
 

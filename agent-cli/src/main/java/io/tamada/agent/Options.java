@@ -2,7 +2,9 @@ package io.tamada.agent;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -16,13 +18,15 @@ import org.jspecify.annotations.Nullable;
 /// @param print whether to print a valid configuration
 /// @param json whether to print JSON instead of text
 /// @param dsn the server to generate a configuration from; null to use the libpq variables
+/// @param members null for the other tasks
 record Options(
         Task task,
         @Nullable Path file,
         boolean ignoreListenPort,
         boolean print,
         boolean json,
-        @Nullable String dsn) {
+        @Nullable String dsn,
+        MembersTask.@Nullable Request members) {
 
     enum Task {
         RUN,
@@ -30,6 +34,7 @@ record Options(
         DOCTOR,
         SAMPLE,
         GENERATE,
+        MEMBERS,
         DESCRIBE,
         VERSION,
         HELP
@@ -39,6 +44,7 @@ record Options(
             """
             Usage: tamada [OPTION]... [CONFIG.yml|DIRECTORY]
                    tamada doctor [--json] [CONFIG.yml|DIRECTORY]
+                   tamada --generate-members DIRECTORY [--scope NAME|--join FILE] [NAME=]ADDRESS...
 
             Runs a PostgreSQL server as a member of a high-availability cluster. The members
             elect a primary and fail over automatically.
@@ -63,11 +69,17 @@ record Options(
               --generate-config [FILE]  generate a configuration from a running server, and exit
               --dsn DSN                 with --generate-config: the libpq connection string
                                         (default: PGHOST and the other libpq variables)
+              --generate-members        write DIRECTORY/NAME.yml for each host, with new shared
+                                        passwords, and exit; overwrites nothing
+              --scope NAME              with --generate-members: the cluster name (default: demo)
+              --join FILE               with --generate-members: the hosts join the cluster of the
+                                        member that has this configuration
               --describe-settings       print the settings reference in Markdown, and exit
               --version                 print the version, and exit
               --help, -h                print this help, and exit
 
             Examples:
+              tamada --generate-members cluster 10.0.0.1 10.0.0.2 10.0.0.3
               tamada /etc/tamada/node.yml
               tamada --validate-config /etc/tamada/node.yml
               tamada doctor /etc/tamada/node.yml
@@ -87,22 +99,42 @@ record Options(
 
     private static final Map<String, Task> TASKS =
             Map.of(
-                    "--help", Task.HELP,
-                    "-h", Task.HELP,
-                    "--version", Task.VERSION,
-                    "--validate-config", Task.VALIDATE,
-                    "--generate-sample-config", Task.SAMPLE,
-                    "--generate-config", Task.GENERATE,
-                    "--describe-settings", Task.DESCRIBE,
-                    "doctor", Task.DOCTOR);
+                    "--help",
+                    Task.HELP,
+                    "-h",
+                    Task.HELP,
+                    "--version",
+                    Task.VERSION,
+                    "--validate-config",
+                    Task.VALIDATE,
+                    "--generate-sample-config",
+                    Task.SAMPLE,
+                    "--generate-config",
+                    Task.GENERATE,
+                    "--generate-members",
+                    Task.MEMBERS,
+                    "--describe-settings",
+                    Task.DESCRIBE,
+                    "doctor",
+                    Task.DOCTOR);
+
+    /// The options that take a value.
+    private static final Map<String, String> EXAMPLES =
+            Map.of(
+                    "--dsn",
+                    "'host=10.0.0.1 user=postgres'",
+                    "--scope",
+                    "demo",
+                    "--join",
+                    "/etc/tamada/node.yml");
 
     /// Parses the arguments.
     ///
     /// @throws UsageException if they are invalid
     static Options parse(List<String> arguments) throws UsageException {
         Set<Task> tasks = EnumSet.noneOf(Task.class);
-        Path file = null;
-        String dsn = null;
+        List<String> words = new ArrayList<>();
+        Map<String, String> values = new HashMap<>();
         boolean ignorePort = false;
         boolean print = false;
         boolean json = false;
@@ -118,24 +150,22 @@ record Options(
                 case "--ignore-listen-port", "-i" -> ignorePort = true;
                 case "--print", "-p" -> print = true;
                 case "--json" -> json = true;
-                case "--dsn" -> dsn = value(rest);
                 default -> {
-                    if (argument.startsWith("--dsn=")) {
-                        dsn = argument.substring("--dsn=".length());
+                    String[] option = argument.split("=", 2);
+                    if (EXAMPLES.containsKey(option[0])) {
+                        values.put(
+                                option[0], option.length == 2 ? option[1] : value(option[0], rest));
                         continue;
                     }
                     if (argument.startsWith("-") && argument.length() > 1) {
                         throw new UsageException("unknown option " + argument);
                     }
-                    if (file != null) {
-                        throw new UsageException(
-                                "only one configuration can be given; to use several files, put them in a directory");
-                    }
-                    file = path(argument);
+                    words.add(argument);
                 }
             }
         }
         Task task = only(tasks);
+        String dsn = values.remove("--dsn");
         if ((task == Task.RUN || task == Task.DOCTOR) && (ignorePort || print)) {
             throw new UsageException("--ignore-listen-port and --print require --validate-config");
         }
@@ -145,7 +175,51 @@ record Options(
         if (json && task != Task.DOCTOR) {
             throw new UsageException("--json requires the doctor command");
         }
-        return new Options(task, file, ignorePort, print, json, dsn);
+        if (tasks.contains(Task.MEMBERS)) {
+            return new Options(
+                    task,
+                    null,
+                    false,
+                    false,
+                    false,
+                    null,
+                    task == Task.MEMBERS ? members(words, values) : null);
+        }
+        if (!values.isEmpty()) {
+            throw new UsageException("--scope and --join require --generate-members");
+        }
+        if (words.size() > 1) {
+            throw new UsageException(
+                    "only one configuration can be given; to use several files, put them in a directory");
+        }
+        return new Options(
+                task,
+                words.isEmpty() ? null : path(words.getFirst()),
+                ignorePort,
+                print,
+                json,
+                dsn,
+                null);
+    }
+
+    private static MembersTask.Request members(List<String> words, Map<String, String> values)
+            throws UsageException {
+        if (words.size() < 2 || words.getFirst().matches("(\\d+\\.){3}\\d+|[^/]*[=:][^/]*")) {
+            throw new UsageException("--generate-members requires a directory, and then the hosts");
+        }
+        String scope = values.get("--scope");
+        String join = values.get("--join");
+        if (scope != null && join != null) {
+            throw new UsageException("--join takes the scope from its file; remove --scope");
+        }
+        if (scope != null && !scope.matches("\\w[\\w.-]*")) {
+            throw new UsageException("--scope allows letters, digits, '_', '.' and '-'");
+        }
+        return new MembersTask.Request(
+                path(words.getFirst()),
+                words.subList(1, words.size()),
+                scope,
+                join == null ? null : path(join));
     }
 
     private static Task only(Set<Task> tasks) throws UsageException {
@@ -156,15 +230,15 @@ record Options(
         }
         if (tasks.size() > 1) {
             throw new UsageException(
-                    "specify only one of doctor, --validate-config, --generate-sample-config, --generate-config and --describe-settings");
+                    "specify only one of doctor, --validate-config, --generate-sample-config, --generate-config, --generate-members and --describe-settings");
         }
         return tasks.isEmpty() ? Task.RUN : tasks.iterator().next();
     }
 
-    private static String value(Iterator<String> rest) throws UsageException {
+    private static String value(String option, Iterator<String> rest) throws UsageException {
         if (!rest.hasNext()) {
             throw new UsageException(
-                    "--dsn requires a value, for example: 'host=10.0.0.1 user=postgres'");
+                    option + " requires a value, for example: " + EXAMPLES.get(option));
         }
         return rest.next();
     }

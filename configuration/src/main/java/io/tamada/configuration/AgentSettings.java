@@ -197,6 +197,12 @@ final class AgentSettings {
                                 "Basic authentication password.")
                         .env("RESTAPI_PASSWORD")
                         .asSecret(),
+                local(
+                                "restapi.authentication.alternate_password",
+                                OPTIONAL_TEXT,
+                                "A second password that is accepted, while the password is being changed.")
+                        .env("RESTAPI_ALTERNATE_PASSWORD")
+                        .asSecret(),
                 local("restapi.auth", TEXT, "Legacy form of `authentication`: `username:password`.")
                         .asSecret(),
                 local(
@@ -230,6 +236,7 @@ final class AgentSettings {
                         .env("RESTAPI_ALLOWLIST"),
                 local(AgentKeys.RESTAPI_ALLOWLIST_INCLUDE_MEMBERS)
                         .env("RESTAPI_ALLOWLIST_INCLUDE_MEMBERS"),
+                local(AgentKeys.RESTAPI_TLS_OPTIONAL).env("RESTAPI_TLS_OPTIONAL"),
                 local(AgentKeys.RESTAPI_AUTHENTICATE_READS).env("RESTAPI_AUTHENTICATE_READS"),
                 local(
                                 "restapi.trusted_origins",

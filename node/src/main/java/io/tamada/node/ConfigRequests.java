@@ -20,7 +20,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Answers questions about the dynamic configuration with this member's settings and PostgreSQL.
-record ConfigRequests(HaNode node, LiveSettings live, LocalServer server, DynamicCache cache)
+record ConfigRequests(
+        HaNode node, LiveSettings live, LocalServer server, DynamicCache cache, Fencing fencing)
         implements ConfigService {
 
     private static final Duration VIEW_WAIT = Duration.ofSeconds(1);
@@ -51,6 +52,11 @@ record ConfigRequests(HaNode node, LiveSettings live, LocalServer server, Dynami
     }
 
     private ConfigurationCheck ownCheck(ClusterSettings cluster) throws InterruptedException {
+        String unfenced = fencing.obstacle(live.local(), cluster);
+        if (unfenced != null) {
+            return new ConfigurationCheck(
+                    List.of("ttl: " + unfenced), List.of(), List.of(), PendingRestart.NONE);
+        }
         try {
             PostgresManager manager = server.manager();
             if (manager == null) {

@@ -1,6 +1,7 @@
 package io.tamada.node;
 
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.time.TimeSource;
@@ -10,6 +11,7 @@ import io.tamada.pg.guard.MachineWatchdog;
 import io.tamada.pg.guard.WatchdogSettings;
 import java.util.Locale;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The configured lease guard and watchdog, which stop PostgreSQL or reset the host when the agent
 /// cannot.
@@ -26,7 +28,8 @@ final class Fencing {
     /// Starts the lease guard and sets up the watchdog.
     static Fencing start(LocalConfiguration local, PostgresSettings postgres, TimeSource time)
             throws InterruptedException {
-        MachineWatchdog watchdog = new MachineWatchdog(watchdogSettings(local), time);
+        MachineWatchdog watchdog =
+                new MachineWatchdog(watchdogSettings(local), postgres.dataDir(), time);
         LeaseGuard guard =
                 LeaseGuard.start(
                         guardMode(local), postgres.dataDir(), postgres.serverProgram(), time);
@@ -35,6 +38,11 @@ final class Fencing {
 
     Watchdog asOne() {
         return Watchdog.both(guard, watchdog);
+    }
+
+    /// Returns why this configuration would keep the member from leading; null if it would not.
+    @Nullable String obstacle(LocalConfiguration local, ClusterSettings cluster) {
+        return watchdog.obstacle(watchdogSettings(local), cluster.timings().ttl());
     }
 
     /// Applies the watchdog settings of a reloaded configuration.

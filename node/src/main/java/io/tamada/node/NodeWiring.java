@@ -29,6 +29,7 @@ import io.tamada.node.upgrade.LocalServer;
 import io.tamada.node.upgrade.UpgradablePostgres;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.upgrade.LocalUpgrade;
 import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.MemberRelay;
@@ -166,12 +167,17 @@ final class NodeWiring {
                         .build();
         Reloaded everywhere =
                 next -> {
+                    String obstacle = fencing.obstacle(next, agent.status().settings());
+                    if (obstacle != null) {
+                        throw new IOException(
+                                "watchdog: " + obstacle + "; set up the device first");
+                    }
                     host.configure(next);
                     if (journal != null) {
                         journal.redact(new Redactor(next.secrets()));
                     }
-                    fencing.reload(next);
                     store.reload(next.document().section(next.storeSection()));
+                    fencing.reload(next);
                     server.readFilesAgain();
                 };
         RunningNode running =
@@ -182,7 +188,7 @@ final class NodeWiring {
                         upgradable,
                         peers,
                         host,
-                        new ConfigRequests(agent, live, server, cache),
+                        new ConfigRequests(agent, live, server, cache, fencing),
                         everywhere,
                         citus,
                         poolers);
@@ -249,7 +255,7 @@ final class NodeWiring {
             @Nullable MemberName member,
             @Nullable Integer group) {
         DcsProvider provider = providers.forSection(from.storeSection());
-        return provider.open(
+        DcsProvider.Context context =
                 new DcsProvider.Context(
                         from.document().section(from.storeSection()),
                         from.namespace(),
@@ -257,7 +263,11 @@ final class NodeWiring {
                         member,
                         group,
                         settings.timings(),
-                        time));
+                        time);
+        Path data = Path.of(String.valueOf(from.document().at("postgresql", "data_dir")));
+        return Files.exists(data.resolve(ServerSettings.DYNAMIC_COPY))
+                ? provider.reopen(context)
+                : provider.open(context);
     }
 
     /// Returns the Citus integration, or null if this is not a Citus cluster.

@@ -4,8 +4,10 @@ import io.tamada.citus.Citus;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.model.Errors;
+import io.tamada.node.doctor.TransitionCheck;
 import io.tamada.node.pooler.Poolers;
 import io.tamada.node.rehearsal.Rehearsals;
 import io.tamada.node.upgrade.UpgradablePostgres;
@@ -16,6 +18,7 @@ import io.tamada.rest.HostProgram;
 import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.RestSettings;
+import io.tamada.rest.RestTransition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,9 +104,13 @@ final class RunningNode implements HostProgram {
     ///
     /// @throws IOException if the address cannot be bound
     RestServer serve(RestSettings settings) throws IOException {
-        RestServer server = RestServer.start(settings, agent, this);
+        RestServer server = RestServer.start(settings, transition(live.local()), agent, this);
         rest = server;
         return server;
+    }
+
+    private static RestTransition transition(LocalConfiguration local) {
+        return RestTransition.of(local.document().section("restapi"));
     }
 
     /// Starts the agent.
@@ -239,7 +246,7 @@ final class RunningNode implements HostProgram {
             LOG.log(
                     System.Logger.Level.ERROR,
                     "The configuration was not reloaded: " + Errors.text(e),
-                    e);
+                    e instanceof IOException ? null : e);
             throw new NodeException(Errors.text(e), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -268,7 +275,7 @@ final class RunningNode implements HostProgram {
         try {
             RestServer serving = rest;
             if (serving != null) {
-                serving.reload(restSettings);
+                serving.reload(restSettings, transition(next));
             }
         } catch (IOException | RuntimeException e) {
             reloaded.with(before);
@@ -319,6 +326,10 @@ final class RunningNode implements HostProgram {
         Map<String, Object> all =
                 new HashMap<>(manager == null ? Map.of() : manager.observations());
         all.putAll(rehearsals.observations());
+        List<String> transitional = TransitionCheck.settings(live.local());
+        if (!transitional.isEmpty()) {
+            all.put(MemberObservations.TRANSITIONAL_SETTINGS, String.join(", ", transitional));
+        }
         String checking = postgres.checking();
         if (checking != null) {
             all.put("upgrade_check", checking);

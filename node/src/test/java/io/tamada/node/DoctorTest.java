@@ -198,7 +198,7 @@ class DoctorTest {
         fault(
                 "is not an address of this host",
                 p -> p.yaml = p.yaml.replaceFirst("listen: 127.0.0.2", "listen: 192.0.2.77"));
-        fault("decrease safety_margin", p -> p.yaml += "watchdog: {safety_margin: 25}\n");
+        fault("decrease safety_margin", p -> p.yaml += "watchdog: {safety_margin: 28}\n");
         fault(
                 "does not exist, why=with watchdog.mode: required",
                 p -> p.yaml += "watchdog: {mode: required, device: /dev/none-such}\n");

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a watchdog's device is told, by the driver that writes it down.
 class MachineWatchdogTest {
@@ -84,23 +86,68 @@ class MachineWatchdogTest {
         watchdog.keepAlive(edgeIn(Duration.ofMillis(900)));
         assertThat(told())
                 .as("never beyond the edge, and not at all for what is nearly over")
-                .isEqualTo("Ctimeout=25\n1Ctimeout=21\n1Ctimeout=25\n1");
+                .isEqualTo("Ctimeout=25\n1Ctimeout=17\n1Ctimeout=25\n1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 5", "5, 5", "5, 1", "5, -1", "8, 5", "10, 0", "30, 5", "30, -1", "30, 29"})
+    void it_fires_after_the_turn_of_the_guard_and_never_after_the_lease(int ttl, int margin)
+            throws IOException {
+        try (MachineWatchdog watchdog = watchdog("safety_margin", margin)) {
+            watchdog.keepAlive(edgeIn(Duration.ofSeconds(ttl)));
+            assertThat(watchdog.activate(Duration.ofSeconds(ttl), Duration.ofSeconds(1))).isTrue();
+            long firesAt = 0;
+            String before = "";
+            for (long now = 0; now < ttl * 1000L; now += 50) {
+                watchdog.engineTurns();
+                long timeout =
+                        1000 * Long.parseLong(told().replaceFirst("(?s).*=(\\d+)\n1*", "$1"));
+                firesAt = told().equals(before) ? firesAt : now + timeout;
+                before = told();
+                assertThat(firesAt)
+                        .as("at %d ms", now)
+                        .isBetween(Math.min(now + 1000, ttl * 1000L - 100), ttl * 1000L);
+                if (ttl * 1000L - now > 3100) {
+                    assertThat(now + 50 + timeout)
+                            .as("if the agent dies")
+                            .isLessThanOrEqualTo(ttl * 1000L);
+                }
+                time.advance(Duration.ofMillis(50));
+            }
+        }
     }
 
     @Test
-    void while_the_store_is_silent_it_is_left_the_time_of_the_lease() throws IOException {
-        MachineWatchdog watchdog = watchdog();
-        watchdog.activate(TTL, LOOP_WAIT);
-        watchdog.keepAlive(edgeIn(TTL));
-        time.advance(Duration.ofSeconds(10));
-        watchdog.engineTurns();
-        time.advance(Duration.ofSeconds(15));
-        watchdog.engineTurns();
-        time.advance(Duration.ofSeconds(10));
-        watchdog.engineTurns();
-        assertThat(told())
-                .as("and none beyond it")
-                .isEqualTo("Ctimeout=25\n11Ctimeout=20\n1Ctimeout=5\n1");
+    void the_next_agent_takes_the_timer_over_or_disarms_it() throws IOException {
+        for (int agent = 0; agent < 2; agent++) {
+            try (MachineWatchdog watchdog = new MachineWatchdog(settings(), folder, time)) {
+                watchdog.keepAlive(edgeIn(TTL));
+                assertThat(watchdog.isFencing()).isEqualTo(agent > 0);
+                watchdog.activate(TTL, LOOP_WAIT);
+            }
+        }
+        Files.writeString(device, "");
+        try (MachineWatchdog next = new MachineWatchdog(settings("mode", "off"), folder, time)) {
+            assertThat(next.inheritedUntilNanos()).isEqualTo(edgeIn(Duration.ofMillis(24_500)));
+            assertThat(told()).isEmpty();
+            next.disable();
+            assertThat(told()).isEqualTo("V");
+        }
+    }
+
+    @Test
+    void a_stop_in_the_last_second_disarms_it_until_the_next_renewal() throws IOException {
+        try (MachineWatchdog watchdog = watchdog()) {
+            watchdog.keepAlive(edgeIn(TTL));
+            watchdog.activate(TTL, LOOP_WAIT);
+            watchdog.serverStopped();
+            assertThat(watchdog.isFencing()).isTrue();
+            time.advance(TTL.minusMillis(800));
+            watchdog.serverStopped();
+            assertThat(told()).endsWith("V");
+            watchdog.keepAlive(edgeIn(TTL));
+            assertThat(watchdog.isFencing()).isTrue();
+        }
     }
 
     @Test
@@ -113,19 +160,14 @@ class MachineWatchdogTest {
     }
 
     @Test
-    void a_time_shorter_than_loop_wait_won_t_do() throws IOException {
-        MachineWatchdog watchdog = watchdog();
-        assertThat(watchdog.activate(Duration.ofSeconds(5), Duration.ofSeconds(1))).isFalse();
-        assertThat(watchdog.isHealthy()).as("it does not race to be refused again").isFalse();
-        assertThat(told()).isEmpty();
-
-        time.advance(Duration.ofMinutes(2));
-        assertThat(watchdog.isHealthy()).isTrue();
-        assertThat(watchdog.activate(TTL, LOOP_WAIT)).isTrue();
-        watchdog.activate(Duration.ofSeconds(5), Duration.ofSeconds(1));
-        watchdog.keepAlive(edgeIn(Duration.ofSeconds(5)));
-        assertThat(told()).as("rather none than a reset").isEqualTo("Ctimeout=25\n1V");
-        assertThat(watchdog.activate(Duration.ofSeconds(5), Duration.ofSeconds(1))).isFalse();
+    void requiring_an_unusable_device_is_an_obstacle() {
+        MachineWatchdog watchdog = watchdog("mode", "off");
+        assertThat(watchdog.obstacle(settings("device", folder + "/missing"), TTL))
+                .contains("does not exist");
+        watchdog.activate(TTL, LOOP_WAIT);
+        assertThat(watchdog.obstacle(settings("driver", "default"), TTL))
+                .contains("not a watchdog");
+        assertThat(watchdog.obstacle(settings(), Duration.ofSeconds(5))).isNull();
     }
 
     @Test

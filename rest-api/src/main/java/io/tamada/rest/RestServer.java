@@ -47,10 +47,13 @@ public final class RestServer implements AutoCloseable {
     private final AuthRateLimiter rateLimiter;
     private volatile HttpTransport transport;
     private RestSettings settings;
+    private volatile boolean tlsOptional;
     private Authorization authorization;
     private @Nullable ServerTls tls;
 
-    private RestServer(RestSettings settings, HaNode node, HostProgram program) throws IOException {
+    private RestServer(
+            RestSettings settings, RestTransition transition, HaNode node, HostProgram program)
+            throws IOException {
         this.node = node;
         this.settings = settings;
         this.lookUps =
@@ -60,7 +63,8 @@ public final class RestServer implements AutoCloseable {
         this.rateLimiter = new AuthRateLimiter(node.time());
         this.routes = new Routes(node, settings, program);
         this.admission = new Admission(settings.limits().bodyBytesMax());
-        this.authorization = authorization(settings);
+        this.authorization = authorization(settings, transition);
+        this.tlsOptional = transition.tlsOptional();
         this.tls = settings.tls() == null ? null : new ServerTls(settings.tls(), node.time());
         this.transport = listen(settings, tls, authorization);
     }
@@ -72,11 +76,19 @@ public final class RestServer implements AutoCloseable {
     ///   message gives the cause
     public static RestServer start(RestSettings settings, HaNode node, HostProgram program)
             throws IOException {
-        return new RestServer(settings, node, program);
+        return start(settings, RestTransition.NONE, node, program);
     }
 
-    private Authorization authorization(RestSettings with) {
-        Authorization result = new Authorization(with, names, rateLimiter);
+    /// The same during a change of the password or of TLS.
+    public static RestServer start(
+            RestSettings settings, RestTransition transition, HaNode node, HostProgram program)
+            throws IOException {
+        return new RestServer(settings, transition, node, program);
+    }
+
+    private Authorization authorization(RestSettings with, RestTransition transition) {
+        Authorization result =
+                new Authorization(with, transition.accepted(with), names, rateLimiter);
         result.problems().forEach(problem -> LOG.log(Level.WARNING, problem));
         return result;
     }
@@ -94,6 +106,7 @@ public final class RestServer implements AutoCloseable {
             return new HttpTransport(
                     with,
                     through == null ? null : through.context(),
+                    () -> tlsOptional,
                     node.time(),
                     request -> answer(request, by));
         } catch (SocketException e) {
@@ -114,13 +127,19 @@ public final class RestServer implements AutoCloseable {
     ///
     /// @throws IOException as for [#start]; the previous settings remain in use
     public synchronized void reload(RestSettings next) throws IOException {
+        reload(next, RestTransition.NONE);
+    }
+
+    /// The same during a change of the password or of TLS.
+    public synchronized void reload(RestSettings next, RestTransition transition)
+            throws IOException {
         ServerTls nextTls = tls;
         if (!Objects.equals(next.tls(), settings.tls())) {
             nextTls = next.tls() == null ? null : new ServerTls(next.tls(), node.time());
         } else if (nextTls != null) {
             nextTls.reload();
         }
-        Authorization nextAuthorization = authorization(next);
+        Authorization nextAuthorization = authorization(next, transition);
         HttpTransport former = transport;
         if (next.listen().port() != settings.listen().port()) {
             transport = listen(next, nextTls, nextAuthorization);
@@ -136,6 +155,7 @@ public final class RestServer implements AutoCloseable {
             former.use(next, request -> answer(request, nextAuthorization));
         }
         authorization = nextAuthorization;
+        tlsOptional = transition.tlsOptional();
         tls = nextTls;
         settings = next;
     }

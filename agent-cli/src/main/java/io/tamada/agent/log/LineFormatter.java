@@ -1,5 +1,6 @@
 package io.tamada.agent.log;
 
+import io.tamada.configuration.launch.SystemdJournal;
 import io.tamada.dcs.Json;
 import io.tamada.ha.model.Errors;
 import io.tamada.node.log.Redactor;
@@ -26,7 +27,10 @@ final class LineFormatter extends Formatter {
 
     @Override
     public String format(LogRecord entry) {
-        return (settings.json() ? json(entry) : plain(entry)) + "\n";
+        String text = (settings.json() ? json(entry) : plain(entry)) + "\n";
+        return settings.directory() == null
+                ? SystemdJournal.STDERR.marked(entry.getLevel(), text)
+                : text;
     }
 
     private String plain(LogRecord entry) {

@@ -7,6 +7,7 @@ import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.FailoverOutlook;
 import io.tamada.dcs.health.HealthReasons;
 import io.tamada.dcs.peer.ClockSkew;
+import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Errors;
@@ -114,6 +115,7 @@ public record HealthCheck(
         slots(found);
         clocks(found);
         versions(found);
+        restTls(found);
         view.settings().problems().forEach(p -> found.add(configuration(p)));
         return found;
     }
@@ -179,6 +181,14 @@ public record HealthCheck(
                             facts.name(),
                             "the leader runs without fencing, so a killed or frozen agent can cause split-brain",
                             "run tamada doctor on that member"));
+        }
+        if (facts.report().observed(MemberObservations.TRANSITIONAL_SETTINGS)
+                instanceof String names) {
+            found.add(
+                    Verdict.warning(
+                            facts.name(),
+                            "a change is not finished: it still has " + names,
+                            "finish the change on all members as docs/security.md describes"));
         }
         if (m.isRestartPending()) {
             String settings =
@@ -262,6 +272,22 @@ public record HealthCheck(
                                 says + "; scheduled operations will run at different times",
                                 "check time synchronization on both hosts")
                         : Verdict.ok("clocks", says));
+    }
+
+    private void restTls(List<Verdict> found) {
+        List<String> plain =
+                members.stream()
+                        .filter(m -> String.valueOf(m.member().apiUrl()).startsWith("http:"))
+                        .map(MemberFacts::name)
+                        .toList();
+        if (!plain.isEmpty() && plain.size() < members.size()) {
+            found.add(
+                    Verdict.warning(
+                            "cluster",
+                            "a change is not finished: the REST API has no TLS on "
+                                    + String.join(", ", plain),
+                            "finish the change on all members as docs/security.md describes"));
+        }
     }
 
     private void versions(List<Verdict> found) {

@@ -37,7 +37,7 @@ final class GroupClient implements RaftRequestSender {
     private static final int CONCLUSIVE_MILLIS = 1_000;
 
     private final Caller caller;
-    private final List<Address> nodes;
+    private volatile List<Address> nodes;
     private final @Nullable Address self;
     private final @Nullable RaftRequestHandler handler;
     private final long attemptMillis;
@@ -157,6 +157,12 @@ final class GroupClient implements RaftRequestSender {
             return attempt.reply;
         }
         return attempt.sent ? new Reply.Failed(attempt.problem) : new Reply.NotLeader(null);
+    }
+
+    @Override
+    public void reload(RaftSettings changed) {
+        caller.network().protect(changed.protection());
+        nodes = changed.nodes();
     }
 
     @Override

@@ -37,7 +37,7 @@ final class GroupReplacement {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final RaftNode node;
-    private final RaftSettings settings;
+
     private final RaftDirectory directory;
     private final Network network;
     private final ScheduledExecutorService timer;
@@ -45,12 +45,11 @@ final class GroupReplacement {
 
     GroupReplacement(
             RaftNode node,
-            RaftSettings settings,
             RaftDirectory directory,
             Network network,
             ScheduledExecutorService timer) {
         this.node = node;
-        this.settings = settings;
+
         this.directory = directory;
         this.network = network;
         this.timer = timer;
@@ -107,7 +106,7 @@ final class GroupReplacement {
         }
         for (Map.Entry<GroupId, Set<Address>> other : foreignNodes(voters).entrySet()) {
             Set<Address> nodes = other.getValue();
-            if (isMajority(nodes, settings.nodes())
+            if (isMajority(nodes, node.settings().nodes())
                     && isMajority(nodes, voters)
                     && leaderListsThisNode(nodes)) {
                 return Optional.of(other.getKey());
@@ -118,7 +117,7 @@ final class GroupReplacement {
 
     /// The partners and voters that belong to other groups, by group.
     private Map<GroupId, Set<Address>> foreignNodes(List<Address> voters) {
-        Set<Address> others = new HashSet<>(settings.partners());
+        Set<Address> others = new HashSet<>(node.settings().partners());
         others.addAll(voters);
         others.remove(node.self());
         Map<GroupId, Set<Address>> foreign = new HashMap<>();
@@ -142,7 +141,11 @@ final class GroupReplacement {
                 new Caller(network.asClient(), timer, TIMEOUT_MILLIS, TIMEOUT_MILLIS)) {
             GroupClient client =
                     new GroupClient(
-                            caller, List.copyOf(nodes), null, null, settings.timing().connection());
+                            caller,
+                            List.copyOf(nodes),
+                            null,
+                            null,
+                            node.settings().timing().connection());
             for (Address other : nodes) {
                 if (client.askOne(other, new RaftRequest.Members(), TIMEOUT_MILLIS)
                         instanceof Reply.Members(List<StoreServers.Server> servers)) {

@@ -2,20 +2,22 @@ package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.VoteGate;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Joins a node to its Raft group, on a thread that exits when the node has joined.
+/// Joins a node to its Raft group, and again if it is removed while it runs.
 ///
 /// A node without data first queries the others. If one of them has a log, the group exists, and
 /// this node is new or has lost its data. It starts without a member list, does not vote
 /// ([VoteGate]), and requests to be added. It votes once it has applied everything that was
-/// committed when the leader responded. If a majority of the configured nodes, including itself,
-/// has no log, they form a new group. Otherwise it keeps querying.
+/// committed when the leader responded. If none has a log, they form a new group ([Founding]).
 ///
 /// A node with damaged data moves it aside once the others have elected a leader without it,
 /// because that leader has every acknowledged entry. It then joins like a node that has lost its
@@ -23,34 +25,46 @@ import org.jspecify.annotations.Nullable;
 final class Membership implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Membership.class.getName());
-    private static final int CENSUS_MILLIS = 1_000;
+    private static final AlarmCode REMOVED = AlarmCode.critical("dcs_voter_removed");
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
     private static final int PAUSE_MILLIS = 100;
     private static final Duration ASK_AGAIN = Duration.ofSeconds(30);
 
     private final RaftNode node;
-    private final RaftSettings settings;
+    private final Founding founding;
     private final RaftDirectory directory;
     private final VoteGate gate;
     private final GroupIdentity identity;
     private final GroupClient client;
     private final TimeSource time;
     private @Nullable Thread thread;
+    private volatile boolean removed;
 
     Membership(
             RaftNode node,
-            RaftSettings settings,
+            Founding founding,
             RaftDirectory directory,
             VoteGate gate,
             GroupIdentity identity,
             GroupClient client,
             TimeSource time) {
         this.node = node;
-        this.settings = settings;
+        this.founding = founding;
         this.directory = directory;
         this.gate = gate;
         this.identity = identity;
         this.client = client;
         this.time = time;
+    }
+
+    List<Problem> problems() {
+        return removed
+                ? List.of(
+                        REMOVED.problem(
+                                node.self()
+                                        + " was removed from the voters of the embedded DCS, and has not been added again yet",
+                                "check that the other voters can connect to it; to keep it out, stop it or remove raft.self_addr"))
+                : founding.problems();
     }
 
     void start() {
@@ -80,6 +94,7 @@ final class Membership implements AutoCloseable {
                                 + " has caught up with the group and is now a voter");
             }
             gate.open();
+            stayMember();
         } catch (InterruptedException _) {
             // The node is being closed.
         } catch (IOException | RuntimeException e) {
@@ -102,28 +117,35 @@ final class Membership implements AutoCloseable {
     }
 
     private void foundOrJoin() throws InterruptedException, IOException {
+        Optional<Address> member = founding.awaitDecision();
+        if (member.isPresent()) {
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "raft: " + node.self() + " is joining the group of " + member.get());
+            directory.beginJoining();
+            node.startConsensus(List.of());
+        } else {
+            gate.open();
+            node.foundGroup();
+        }
+    }
+
+    /// A node that was removed while it was cut off only notices that no leader contacts it.
+    private void stayMember() throws InterruptedException {
         while (true) {
-            int without = 1;
-            for (Address partner : settings.partners()) {
-                Reply reply = client.askOne(partner, new RaftRequest.Census(), CENSUS_MILLIS);
-                if (reply instanceof Reply.Census(boolean hasLog, _)) {
-                    if (hasLog) {
-                        LOG.log(
-                                System.Logger.Level.INFO,
-                                "raft: " + node.self() + " is joining the group of " + partner);
-                        directory.beginJoining();
-                        node.startConsensus(List.of());
-                        return;
-                    }
-                    without++;
-                }
+            Thread.sleep(CHECK_INTERVAL);
+            if (node.handler().leader() == null
+                    && client.ask(new RaftRequest.Members(), Deadline.after(time, CHECK_INTERVAL))
+                            instanceof Reply.Members(var voters)
+                    && voters.stream()
+                            .noneMatch(voter -> voter.address().equals(node.self().toString()))) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "raft: " + node.self() + " was removed from the group; joining it again");
+                removed = true;
+                long _ = join();
+                removed = false;
             }
-            if (without > settings.nodes().size() / 2) {
-                gate.open();
-                node.foundGroup();
-                return;
-            }
-            Thread.sleep(PAUSE_MILLIS);
         }
     }
 
@@ -141,7 +163,7 @@ final class Membership implements AutoCloseable {
     /// Waits for any election in progress to end. A vote cast before the data was lost can affect
     /// at most that election.
     private void outlastElections(long begunNanos) throws InterruptedException {
-        RaftSettings.Timing timing = settings.timing();
+        RaftSettings.Timing timing = node.settings().timing();
         Duration wait = timing.election().plus(timing.spread()).multipliedBy(3);
         while (time.nanos() - begunNanos < wait.toNanos()) {
             Thread.sleep(PAUSE_MILLIS);

@@ -38,6 +38,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A voting Raft node with its data: network, log, state machine and the consensus library's node.
@@ -65,7 +66,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     private static final int FIRST_ELECTION_SPREAD_MILLIS = 100;
 
-    private final RaftSettings settings;
+    private volatile RaftSettings settings;
     private final Address self;
     private final RaftDirectory directory;
     private final Listener listener;
@@ -103,6 +104,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
             Network network,
             Listener listener,
             RaftDirectory directory,
+            Founding.Quorum quorum,
             TimeSource time,
             Runnable whenBroken) {
         this.whenBroken = whenBroken;
@@ -128,9 +130,17 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         this.scaler = new HeartbeatScaler(timing.heartbeat());
         this.heartbeatTiming = new HeartbeatTiming(timing, scaler, this::waitForLeader, timer);
         this.identity = new GroupIdentity(directory, network, machine, client, time);
-        this.membership = new Membership(this, settings, directory, gate, identity, client, time);
+        this.membership =
+                new Membership(
+                        this,
+                        new Founding(this, network, quorum, time),
+                        directory,
+                        gate,
+                        identity,
+                        client,
+                        time);
         listener.answer(Messages.ASK, this::asked);
-        this.replacement = new GroupReplacement(this, settings, directory, network, timer);
+        this.replacement = new GroupReplacement(this, directory, network, timer);
         network.onForeignGroup(replacement::suspect);
         this.links = new VoterLinks(this, network, time);
     }
@@ -141,7 +151,11 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     /// @throws IllegalArgumentException if the directory or port is unavailable; the message
     ///   includes the fix
     static RaftNode open(
-            RaftSettings settings, Network network, TimeSource time, Runnable whenBroken) {
+            RaftSettings settings,
+            Network network,
+            Founding.Quorum quorum,
+            TimeSource time,
+            Runnable whenBroken) {
         Address self = Objects.requireNonNull(settings.self());
         LibraryLogging.disableByDefault();
         ProtobufMsgFactory.load();
@@ -153,7 +167,8 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
             directory.close();
             throw e;
         }
-        RaftNode node = new RaftNode(settings, network, listener, directory, time, whenBroken);
+        RaftNode node =
+                new RaftNode(settings, network, listener, directory, quorum, time, whenBroken);
         try {
             node.begin();
             return node;
@@ -226,7 +241,8 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     /// those of its connections.
     List<Problem> problems() {
         if (votes() || (damage == null && !directory.isJoining()) || !catchUp.hasPassed()) {
-            return links.problems();
+            return Stream.concat(membership.problems().stream(), links.problems().stream())
+                    .toList();
         }
         return List.of(
                 NOT_VOTING.problem(
@@ -338,7 +354,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private Reply answer(RaftRequest.Received received) throws InterruptedException {
         Reply reply = handler.answer(received.ask(), received.millis());
         if (reply instanceof Reply.Census census) {
-            return new Reply.Census(census.hasLog(), client.unreachable());
+            return new Reply.Census(census.hasLog(), votes(), client.unreachable());
         }
         if (!(reply instanceof Reply.NotLeader(Address leader, boolean _))
                 || leader == null
@@ -348,6 +364,16 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         return received.forward()
                 ? client.forward(leader, received.ask(), received.millis())
                 : new Reply.NotLeader(leader, true);
+    }
+
+    RaftSettings settings() {
+        return settings;
+    }
+
+    /// Applies the partners, passwords and TLS settings.
+    void reload(RaftSettings changed) {
+        client.reload(changed);
+        settings = changed;
     }
 
     GroupClient client() {

@@ -4,10 +4,8 @@ import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueDcs;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.dcs.raft.wire.Caller;
-import io.tamada.dcs.raft.wire.GroupSecret;
 import io.tamada.dcs.raft.wire.Network;
 import io.tamada.dcs.raft.wire.WireTimers;
-import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.StoreSetting;
@@ -19,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import javax.net.ssl.SSLContext;
 
 /// The DCS provider for embedded Raft, configured by the `raft` section.
 ///
@@ -61,25 +58,36 @@ public final class RaftProvider implements DcsProvider {
 
     @Override
     public DistributedConfigStore open(Context context) {
+        return open(context, Founding.Quorum.ALL);
+    }
+
+    @Override
+    public DistributedConfigStore reopen(Context context) {
+        return open(context, Founding.Quorum.MAJORITY);
+    }
+
+    private static DistributedConfigStore open(Context context, Founding.Quorum quorum) {
         KeyPaths paths = KeyPaths.of(context.namespace(), context.scope(), context.group());
         RaftSettings settings = RaftSettings.of(context.settings());
         Network network = network(settings);
         KeyValueStore store =
                 context.member() == null || settings.self() == null
                         ? client(settings, network, paths, context.time())
-                        : node(settings, network, paths, context.time());
+                        : node(settings, network, quorum, paths, context.time());
         return new KeyValueDcs(store, context.member(), context.timings().ttl());
     }
 
     static Network network(RaftSettings settings) {
-        PemTls tls = settings.tls();
-        SSLContext context = tls == null ? null : tls.renewingContext();
-        return new Network(
-                GroupSecret.of(settings.password()), context == null ? null : () -> context);
+        return new Network(settings.protection());
     }
 
-    static RaftStore node(RaftSettings settings, Network network, KeyPaths paths, TimeSource time) {
-        RecoveringNode node = RecoveringNode.open(settings, network, time);
+    static RaftStore node(
+            RaftSettings settings,
+            Network network,
+            Founding.Quorum quorum,
+            KeyPaths paths,
+            TimeSource time) {
+        RecoveringNode node = RecoveringNode.open(settings, network, quorum, time);
         return new RaftStore(node, paths, time, node);
     }
 

@@ -22,6 +22,9 @@ interface RaftRequestSender {
         return null;
     }
 
+    /// Applies the partners, passwords and TLS settings.
+    default void reload(RaftSettings changed) {}
+
     /// Returns the problems of the local node.
     default List<Problem> problems() {
         return List.of();

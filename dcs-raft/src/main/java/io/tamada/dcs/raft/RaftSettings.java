@@ -1,16 +1,20 @@
 package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.wire.Address;
+import io.tamada.dcs.raft.wire.GroupSecret;
+import io.tamada.dcs.raft.wire.Protection;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Values;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// A validated `raft` section.
@@ -20,14 +24,18 @@ import org.jspecify.annotations.Nullable;
 /// @param bind the listen address; null without `self`
 /// @param partners the other nodes
 /// @param password shared by all nodes; null for none
+/// @param alternatePassword is accepted too, while the password is being changed; null for none
 /// @param tls null without TLS
+/// @param tlsOptional whether connections without TLS are allowed too
 record RaftSettings(
         @Nullable Address self,
         @Nullable Address bind,
         List<Address> partners,
         Path dataDir,
         @Nullable String password,
+        @Nullable String alternatePassword,
         @Nullable PemTls tls,
+        boolean tlsOptional,
         Timing timing) {
 
     private static final List<String> TIMING_KEYS =
@@ -86,9 +94,10 @@ record RaftSettings(
                             Kind.TEXT,
                             "Address on which this Raft node listens, as host:port. Defaults to self_addr."),
                     StoreSetting.of(
-                            "partner_addrs",
-                            Kind.LIST,
-                            "List of the other Raft nodes, each as host:port."),
+                                    "partner_addrs",
+                                    Kind.LIST,
+                                    "List of the other Raft nodes, each as host:port.")
+                            .asReloadable(),
                     StoreSetting.of(
                                     "data_dir",
                                     Kind.TEXT,
@@ -98,19 +107,35 @@ record RaftSettings(
                                     "password",
                                     Kind.TEXT,
                                     "Password shared by all nodes, used to authenticate and encrypt Raft traffic. If unset, anyone who can reach the Raft port can change the cluster state, unless TLS is configured.")
-                            .asSecret(),
+                            .asSecret()
+                            .asReloadable(),
                     StoreSetting.of(
-                            "cafile",
-                            Kind.TEXT,
-                            "CA certificate file for verifying the other nodes."),
+                                    "alternate_password",
+                                    Kind.TEXT,
+                                    "A second password that is accepted, and tried if the first is rejected, while the password is being changed.")
+                            .asSecret()
+                            .asReloadable(),
                     StoreSetting.of(
-                            "certfile",
-                            Kind.TEXT,
-                            "Certificate file of this node in PEM format. Enables TLS, which must then be configured on every member."),
+                                    "cafile",
+                                    Kind.TEXT,
+                                    "CA certificate file for verifying the other nodes.")
+                            .asReloadable(),
                     StoreSetting.of(
-                            "keyfile",
-                            Kind.TEXT,
-                            "Private key file of this node in PEM format. Defaults to certfile."),
+                                    "certfile",
+                                    Kind.TEXT,
+                                    "Certificate file of this node in PEM format. Enables TLS, which must then be configured on every member.")
+                            .asReloadable(),
+                    StoreSetting.of(
+                                    "keyfile",
+                                    Kind.TEXT,
+                                    "Private key file of this node in PEM format. Defaults to certfile.")
+                            .asReloadable(),
+                    StoreSetting.of(
+                                    "tls_optional",
+                                    Kind.FLAG,
+                                    "Also allows connections without TLS, while TLS is being turned on or off.")
+                            .or("false")
+                            .asReloadable(),
                     MIN_TIMEOUT,
                     MAX_TIMEOUT,
                     CONNECTION_TIMEOUT,
@@ -161,7 +186,9 @@ record RaftSettings(
                 partners,
                 path("data_dir", dir == null ? "" : dir),
                 text(section, "password"),
+                text(section, "alternate_password"),
                 tls(section),
+                Values.bool(section.at("tls_optional")).orElse(false),
                 timing(section));
     }
 
@@ -196,7 +223,18 @@ record RaftSettings(
 
     /// TLS is always mutual, so it authenticates peers even without a password.
     boolean authenticatesPeers() {
-        return password != null || tls != null;
+        return password != null || (tls != null && !tlsOptional);
+    }
+
+    /// Reads the certificates.
+    Protection protection() {
+        SSLContext context = tls == null ? null : tls.renewingContext();
+        List<GroupSecret> secrets =
+                alternatePassword == null
+                        ? List.of(GroupSecret.of(password))
+                        : List.of(GroupSecret.of(password), GroupSecret.of(alternatePassword));
+        return new Protection(
+                secrets, context == null ? null : () -> context, tls == null || tlsOptional);
     }
 
     private static @Nullable PemTls tls(ConfigDocument section) {

@@ -14,6 +14,7 @@ import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
@@ -59,6 +60,11 @@ final class RaftStore implements KeyValueStore {
     @Override
     public DcsCapabilities capabilities() {
         return CAPABILITIES;
+    }
+
+    @Override
+    public void reload(ConfigDocument section) {
+        client.reload(RaftSettings.of(section));
     }
 
     @Override

@@ -21,16 +21,19 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 
-    private final RaftSettings settings;
+    private RaftSettings settings;
+    private final Founding.Quorum quorum;
     private final Network network;
     private final TimeSource time;
     private volatile RaftNode node;
     private Duration pause = PAUSE;
     private boolean closed;
 
-    private RecoveringNode(RaftSettings settings, Network network, TimeSource time) {
+    private RecoveringNode(
+            RaftSettings settings, Network network, Founding.Quorum quorum, TimeSource time) {
         this.settings = settings;
         this.network = network;
+        this.quorum = quorum;
         this.time = time;
         this.node = open();
     }
@@ -38,13 +41,14 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     /// Locks the directory, binds the port and starts the node.
     ///
     /// @throws IllegalArgumentException if either is unavailable; the message includes the fix
-    static RecoveringNode open(RaftSettings settings, Network network, TimeSource time) {
+    static RecoveringNode open(
+            RaftSettings settings, Network network, Founding.Quorum quorum, TimeSource time) {
         if (!settings.authenticatesPeers()) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "raft.password is not set: anyone who can reach the Raft port can read and change the cluster state");
         }
-        return new RecoveringNode(settings, network, time);
+        return new RecoveringNode(settings, network, quorum, time);
     }
 
     private RaftNode open() {
@@ -52,6 +56,7 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
         return RaftNode.open(
                 settings,
                 network,
+                quorum,
                 time,
                 () -> Thread.ofVirtual().name("raft-revival").start(() -> revive(opened)));
     }
@@ -99,6 +104,14 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     @Override
     public Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
         return node.client().ask(ask, by);
+    }
+
+    @Override
+    public synchronized void reload(RaftSettings changed) {
+        if (!changed.equals(settings)) {
+            node.reload(changed);
+            settings = changed;
+        }
     }
 
     @Override

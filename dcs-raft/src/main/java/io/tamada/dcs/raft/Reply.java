@@ -41,10 +41,11 @@ sealed interface Reply {
     /// The state of a node.
     ///
     /// @param hasLog whether the node has participated in the group
+    /// @param founds whether it has decided to form a new group
     /// @param unreachable the nodes that do not respond to it
-    record Census(boolean hasLog, List<Address> unreachable) implements Reply {
+    record Census(boolean hasLog, boolean founds, List<Address> unreachable) implements Reply {
         Census(boolean hasLog) {
-            this(hasLog, List.of());
+            this(hasLog, false, List.of());
         }
     }
 
@@ -98,10 +99,11 @@ sealed interface Reply {
                     out.writeByte(4);
                     out.writeLong(index);
                 }
-                case Census(boolean hasLog, List<Address> unreachable) -> {
+                case Census(boolean hasLog, boolean founds, List<Address> unreachable) -> {
                     out.writeByte(5);
                     out.writeBoolean(hasLog);
                     // Releases up to 0.4.0 ignore these.
+                    out.writeBoolean(founds);
                     for (Address node : unreachable) {
                         Texts.write(out, node.toString());
                     }
@@ -183,11 +185,12 @@ sealed interface Reply {
 
     private static Reply census(DataInputStream in) throws IOException {
         boolean hasLog = in.readBoolean();
+        boolean founds = in.read() == 1;
         List<Address> unreachable = new ArrayList<>();
         while (in.available() > 0) {
             unreachable.add(RaftRequest.address(Texts.read(in)));
         }
-        return new Census(hasLog, List.copyOf(unreachable));
+        return new Census(hasLog, founds, List.copyOf(unreachable));
     }
 
     private static Reply notLeader(String leader, boolean forwards) throws IOException {

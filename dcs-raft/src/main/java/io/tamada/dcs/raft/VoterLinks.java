@@ -10,6 +10,7 @@ import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -49,8 +50,11 @@ final class VoterLinks {
             }
         }
         Duration pause = failed.isEmpty() ? INTERVAL : RETRY;
-        if (!failed.isEmpty()) {
-            failed.keySet().retainAll(heard());
+        Optional<List<String>> heard = failed.isEmpty() ? Optional.of(List.of()) : heard();
+        failed.keySet().retainAll(heard.orElse(List.of()));
+        if (failed.isEmpty() && heard.isPresent()) {
+            // Any earlier, a password that the others do not have yet would cut this node off.
+            network.closeOutdated();
         }
         problems =
                 failed.entrySet().stream()
@@ -65,13 +69,14 @@ final class VoterLinks {
         return pause;
     }
 
-    private List<String> heard() throws InterruptedException {
+    private Optional<List<String>> heard() throws InterruptedException {
         return new RaftServers(node.client()).list(Deadline.after(time, TIMEOUT))
                         instanceof StoreServers.Listing.Seen(var servers)
-                ? servers.stream()
-                        .filter(StoreServers.Server::heard)
-                        .map(StoreServers.Server::address)
-                        .toList()
-                : List.of();
+                ? Optional.of(
+                        servers.stream()
+                                .filter(StoreServers.Server::heard)
+                                .map(StoreServers.Server::address)
+                                .toList())
+                : Optional.empty();
     }
 }

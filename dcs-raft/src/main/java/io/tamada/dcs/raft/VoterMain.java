@@ -2,6 +2,7 @@ package io.tamada.dcs.raft;
 
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.GivenSettings;
+import io.tamada.configuration.launch.SystemdJournal;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
@@ -11,8 +12,9 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.logging.Level;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `tamada-raft-voter CONFIG.yml`: runs a voting Raft node without PostgreSQL. With two members and
@@ -51,6 +53,7 @@ public final class VoterMain {
                     "tamada-raft-voter " + (version == null ? "(built from source)" : version));
             return;
         }
+        SystemdJournal.STDERR.markDefaultLog();
         RecoveringNode node = started(args, System.err);
         if (node == null) {
             System.exit(1);
@@ -79,13 +82,21 @@ public final class VoterMain {
                 throw new IllegalArgumentException(
                         "raft.self_addr is missing; set it to the address at which the other members reach this voter");
             }
-            if (Objects.toString(settings.password(), "").startsWith("#FIXME")) {
+            if (Stream.of(settings.password(), settings.alternatePassword())
+                    .anyMatch(password -> password != null && password.startsWith("#FIXME"))) {
                 throw new IllegalArgumentException("raft.password: replace the placeholder #FIXME");
             }
 
-            return RecoveringNode.open(settings, RaftProvider.network(settings), new SystemTime());
+            return RecoveringNode.open(
+                    settings,
+                    RaftProvider.network(settings),
+                    Founding.Quorum.ALL,
+                    new SystemTime());
         } catch (IllegalArgumentException e) {
-            errors.println("tamada-raft-voter: " + Errors.text(e).lines().findFirst().orElse(""));
+            errors.println(
+                    SystemdJournal.STDERR.marked(
+                            Level.SEVERE,
+                            "tamada-raft-voter: " + Errors.text(e).lines().findFirst().orElse("")));
             return null;
         }
     }

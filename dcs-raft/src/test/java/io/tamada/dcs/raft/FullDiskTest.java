@@ -81,6 +81,7 @@ class FullDiskTest {
                         RaftProvider.node(
                                 settings,
                                 new Network(GroupSecret.of(settings.password()), null),
+                                Founding.Quorum.ALL,
                                 RaftGroup.PATHS,
                                 RaftGroup.TIME));
             }

@@ -79,6 +79,7 @@ class GroupIdentityTest {
                     RaftProvider.node(
                             settings,
                             RaftProvider.network(settings),
+                            Founding.Quorum.MAJORITY,
                             RaftGroup.PATHS,
                             RaftGroup.TIME)) {
                 group.start(1);

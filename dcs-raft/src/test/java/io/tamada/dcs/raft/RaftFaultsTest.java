@@ -287,7 +287,13 @@ class RaftFaultsTest {
             assertThat(group.directory(2).toFile().setWritable(false)).isTrue();
             CountDownLatch broken = new CountDownLatch(1);
             Network network = new Network(GroupSecret.of(settings.password()), null);
-            try (RaftNode _ = RaftNode.open(settings, network, RaftGroup.TIME, broken::countDown)) {
+            try (RaftNode _ =
+                    RaftNode.open(
+                            settings,
+                            network,
+                            Founding.Quorum.MAJORITY,
+                            RaftGroup.TIME,
+                            broken::countDown)) {
                 assertThat(broken.await(60, TimeUnit.SECONDS)).isTrue();
             }
         }
@@ -306,7 +312,9 @@ class RaftFaultsTest {
         try (RaftGroup group = new RaftGroup(3, folder())) {
             RaftSettings settings = group.settings(0);
             Network network = new Network(GroupSecret.of(settings.password()), null);
-            RaftNode node = RaftNode.open(settings, network, RaftGroup.TIME, () -> {});
+            RaftNode node =
+                    RaftNode.open(
+                            settings, network, Founding.Quorum.MAJORITY, RaftGroup.TIME, () -> {});
             try (node) {
                 node.broken("before the close");
             }

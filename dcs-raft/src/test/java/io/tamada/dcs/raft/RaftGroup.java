@@ -134,8 +134,12 @@ final class RaftGroup implements AutoCloseable {
     }
 
     void start(int member, RaftSettings settings) {
-        Network network = new Network(GroupSecret.of(settings.password()), null);
-        RaftNode node = RaftNode.open(settings, network, TIME, () -> {});
+        start(member, settings, Founding.Quorum.MAJORITY);
+    }
+
+    void start(int member, RaftSettings settings, Founding.Quorum quorum) {
+        Network network = RaftProvider.network(settings);
+        RaftNode node = RaftNode.open(settings, network, quorum, TIME, () -> {});
         running.put(
                 member,
                 new Running(node, new RaftStore(node.client(), PATHS, TIME, node), network));

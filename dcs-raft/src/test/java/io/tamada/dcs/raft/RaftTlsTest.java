@@ -95,7 +95,11 @@ class RaftTlsTest {
     private RaftStore member(int member) {
         RaftSettings settings = settings(addresses.get(member), tls(file("ca"), file("node")));
         return RaftProvider.node(
-                settings, RaftProvider.network(settings), RaftGroup.PATHS, RaftGroup.TIME);
+                settings,
+                RaftProvider.network(settings),
+                Founding.Quorum.MAJORITY,
+                RaftGroup.PATHS,
+                RaftGroup.TIME);
     }
 
     private RecoveringNode voter(int member) throws IOException {

@@ -14,5 +14,8 @@ public final class MemberObservations {
     /// The standbys of a primary that lack WAL and acknowledge nothing.
     public static final String STALLED_STANDBYS = "stalled_standbys";
 
+    /// The names of the settings that are meant only for the time of a change.
+    public static final String TRANSITIONAL_SETTINGS = "transitional_settings";
+
     private MemberObservations() {}
 }

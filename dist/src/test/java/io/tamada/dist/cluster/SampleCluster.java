@@ -55,15 +55,13 @@ final class SampleCluster {
                                 YamlText.format(
                                         ConfigDocument.of(
                                                 Map.of(
-                                                        "watchdog",
-                                                                sample().section("watchdog").root(),
                                                         "postgresql",
-                                                                Map.of(
-                                                                        "pg_hba",
-                                                                        Objects.requireNonNull(
-                                                                                sample().at(
-                                                                                                "postgresql",
-                                                                                                "pg_hba")))))))
+                                                        Map.of(
+                                                                "pg_hba",
+                                                                Objects.requireNonNull(
+                                                                        sample().at(
+                                                                                        "postgresql",
+                                                                                        "pg_hba")))))))
                         .settings("postgresql: {use_unix_socket: null}")
                         .build();
         Certificates authority =

@@ -3,6 +3,7 @@ package io.tamada.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.health.ClusterHealth.State;
+import io.tamada.dist.Page;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.Timings;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// A member whose machine has a watchdog, and no lease guard: the agent's calls are those that the
 /// kernel's own driver gets, and a program in the place of the machine answers them and ends
@@ -43,7 +46,7 @@ class WatchdogTest {
         assertThat(told(watched)).isEmpty();
 
         cluster.switchOver(first, watched);
-        assertThat(told(watched)).startsWith("25 s");
+        assertThat(told(watched)).first().asString().matches("2[0-5] s");
         cluster.awaitHealthy();
         cluster.switchOver(watched, first);
         Eventually.await("it is stopped", PATIENCE, () -> told(watched).contains("stopped"));
@@ -74,6 +77,51 @@ class WatchdogTest {
         Verdicts.await(watched, State.UNAVAILABLE, "dcs_unreachable");
         others.forEach(m -> Freezer.thaw(m.agent().orElseThrow()));
         Verdicts.awaitRecovery(cluster);
+    }
+
+    enum Fault {
+        DCS_LOST,
+        AGENT_KILLED,
+        AGENT_AND_GUARD_KILLED
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @EnumSource(Fault.class)
+    void withTheSampleAndTheManualAHostIsResetOnlyIfNobodyStopsItsServer(Fault fault)
+            throws Exception {
+        Cluster cluster = SampleCluster.start(clusters.in(folder), false);
+        Member first = cluster.awaitPrimary();
+        Member watched = cluster.standbys().getFirst();
+        String device = folder.resolve("watchdog").toString();
+        watched.edit(
+                new Page("fencing.md")
+                        .settings("Set up the watchdog")
+                        .replace("/dev/watchdog", device));
+        watched.stop();
+        watched.startBelow(compiledMachine().toString(), device);
+        Verdicts.awaitRecovery(cluster);
+        cluster.switchOver(first, watched);
+        Verdicts.awaitRecovery(cluster);
+
+        ProcessHandle agent = wrappedAgent(watched);
+        switch (fault) {
+            case DCS_LOST -> cluster.membersExcept(watched).forEach(Member::killHost);
+            case AGENT_KILLED -> agent.destroyForcibly();
+            case AGENT_AND_GUARD_KILLED -> {
+                Freezer.freeze(agent);
+                agent.children().forEach(ProcessHandle::destroyForcibly);
+                agent.destroyForcibly();
+            }
+        }
+
+        Eventually.await("an end", PATIENCE, () -> !told(watched).getLast().matches("[0-9]+ s"));
+        assertThat(told(watched))
+                .last()
+                .isEqualTo(fault == Fault.AGENT_AND_GUARD_KILLED ? "reset" : "stopped");
+        if (fault != Fault.AGENT_AND_GUARD_KILLED) {
+            assertThat(watched.serverProcesses()).isEmpty();
+        }
     }
 
     /// A standby whose machine has a watchdog.

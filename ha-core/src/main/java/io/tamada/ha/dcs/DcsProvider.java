@@ -48,6 +48,12 @@ public interface DcsProvider {
     ///   name, its value and the allowed values
     DistributedConfigStore open(Context context);
 
+    /// Opens a DCS client for a member that already has data of the cluster. An embedded DCS that
+    /// has lost its own data can then be recreated while some of its servers are down.
+    default DistributedConfigStore reopen(Context context) {
+        return open(context);
+    }
+
     /// The input for opening a DCS client.
     ///
     /// @param settings the provider's configuration section

@@ -4,11 +4,17 @@ import io.tamada.ha.model.HaTimings;
 import java.time.Duration;
 
 /// The safety margins before lease expiry, which ensure that PostgreSQL accepts no writes when the
-/// lease expires.
+/// lease expires. In their order: [#stop], [#GUARD], [#KILL] and [#DEVICE].
 public final class LeaseMargins {
 
     /// The margin for fencing. An immediate shutdown followed by SIGKILL takes less than this.
     public static final Duration GUARD = Duration.ofMillis(500);
+
+    /// The margin at which SIGKILL follows the lease guard's immediate shutdown.
+    public static final Duration KILL = GUARD.dividedBy(2);
+
+    /// The margin at which a watchdog device fires, if nobody could stop the server.
+    public static final Duration DEVICE = Duration.ofMillis(100);
 
     private static final long SECOND = 1_000_000_000L;
 
@@ -31,6 +37,15 @@ public final class LeaseMargins {
     /// Returns how long a fast shutdown may take before it escalates to an immediate one.
     public static Duration fastStop(Duration ttl) {
         return stop(ttl).minus(GUARD).dividedBy(2);
+    }
+
+    /// Returns the safety margin of a watchdog device. One that leaves less than three seconds
+    /// would stop a healthy primary, and is replaced by the whole seconds of [#stop].
+    ///
+    /// @param configured `watchdog.safety_margin`; -1 for half of the ttl
+    public static Duration watchdog(Duration ttl, long configured) {
+        long margin = configured < 0 ? Math.ceilDiv(ttl.toSeconds(), 2) : configured;
+        return Duration.ofSeconds(ttl.toSeconds() - margin < 3 ? stop(ttl).toSeconds() : margin);
     }
 
     /// Returns how long a request to another member may take.

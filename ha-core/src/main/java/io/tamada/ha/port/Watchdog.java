@@ -28,6 +28,10 @@ public interface Watchdog extends AutoCloseable {
         return null;
     }
 
+    /// Called as soon as the engine has stopped the server, before it can start another. Near the
+    /// lease expiry, the [#disable] of the next cycle may come too late.
+    default void serverStopped() {}
+
     /// Disarms the watchdog, because the server accepts no writes or the cluster is paused. Often
     /// called when it is not armed.
     void disable();
@@ -70,7 +74,14 @@ public interface Watchdog extends AutoCloseable {
             @Override
             public @Nullable Long inheritedUntilNanos() {
                 Long until = first.inheritedUntilNanos();
-                return until != null ? until : second.inheritedUntilNanos();
+                Long other = second.inheritedUntilNanos();
+                return until == null || (other != null && other - until < 0) ? other : until;
+            }
+
+            @Override
+            public void serverStopped() {
+                first.serverStopped();
+                second.serverStopped();
             }
 
             @Override

@@ -78,7 +78,11 @@ public final class Engine {
         this.context = context;
         this.tasks =
                 new TaskSlot(
-                        context.postgres(), context.threads(), context.time(), context.mailbox());
+                        context.postgres(),
+                        context.watchdog(),
+                        context.threads(),
+                        context.time(),
+                        context.mailbox());
         this.journal = new Journal(context.journal());
         this.voteState = new FailsafeVoteState(context.name(), context.time());
         this.observer = new Observer(context, member, tasks, requests, voteState);

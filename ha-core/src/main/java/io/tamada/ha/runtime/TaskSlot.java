@@ -5,8 +5,10 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.port.Threads;
+import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.ha.upgrade.UpgradeControl;
 import io.tamada.ha.upgrade.UpgradeStep;
@@ -18,19 +20,34 @@ import org.jspecify.annotations.Nullable;
 /// such as rebuilding the statistics can take hours, and must not delay a restart or a demotion.
 final class TaskSlot {
     private final PostgresControl postgres;
+    private final Watchdog watchdog;
     private final TimeSource time;
     private final Worker<PostgresTask> tasks;
     private final Worker<UpgradeStep> steps;
 
-    TaskSlot(PostgresControl postgres, Threads threads, TimeSource time, Mailbox mailbox) {
+    TaskSlot(
+            PostgresControl postgres,
+            Watchdog watchdog,
+            Threads threads,
+            TimeSource time,
+            Mailbox mailbox) {
         this.postgres = postgres;
+        this.watchdog = watchdog;
         this.time = time;
         tasks = new Worker<>(threads, time, mailbox);
         steps = new Worker<>(threads, time, mailbox);
     }
 
     void begin(PostgresTask task) {
-        tasks.begin(task, task.title(), progress -> postgres.run(task, progress));
+        tasks.begin(task, task.title(), progress -> run(task, progress));
+    }
+
+    private TaskResult run(PostgresTask task, TaskProgress progress) {
+        TaskResult result = postgres.run(task, progress);
+        if (task instanceof PostgresTask.Stop && result.succeeded()) {
+            watchdog.serverStopped();
+        }
+        return result;
     }
 
     /// Cancels the running task.

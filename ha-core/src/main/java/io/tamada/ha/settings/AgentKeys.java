@@ -144,6 +144,12 @@ public final class AgentKeys {
                     false,
                     "Adds the addresses of the cluster members to the allowlist.");
 
+    public static final Flag RESTAPI_TLS_OPTIONAL =
+            new Flag(
+                    "restapi.tls_optional",
+                    false,
+                    "Also accepts plain HTTP, while TLS is being turned on or off.");
+
     public static final Flag RESTAPI_AUTHENTICATE_READS =
             new Flag(
                     "restapi.authenticate_reads",
@@ -253,7 +259,7 @@ public final class AgentKeys {
                     5,
                     -1,
                     Integer.MAX_VALUE,
-                    "Number of seconds before lease expiry at which the watchdog fires. -1 means half of `ttl`.");
+                    "Number of seconds before lease expiry at which the watchdog fires. -1 means half of `ttl`. A margin that leaves less than 3 s is replaced by a fifth of `ttl`, from 1 to 5 s.");
 
     public static final Choice WATCHDOG_DRIVER =
             new Choice(

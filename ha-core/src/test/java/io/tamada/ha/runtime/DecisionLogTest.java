@@ -108,7 +108,9 @@ class DecisionLogTest {
         Mailbox mailbox = new WakeUpQueue(time, Duration.ofSeconds(1));
         Iterator<Step> script = List.of(steps).iterator();
         EngineContext context = StubContext.of(ME, time, mailbox, watchdog, _ -> script.next());
-        TaskSlot tasks = new TaskSlot(context.postgres(), context.threads(), time, mailbox);
+        TaskSlot tasks =
+                new TaskSlot(
+                        context.postgres(), context.watchdog(), context.threads(), time, mailbox);
         Requests requests = new Requests();
         FailsafeVoteState votes = new FailsafeVoteState(ME, time);
         Observer observer =

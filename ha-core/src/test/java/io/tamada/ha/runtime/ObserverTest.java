@@ -64,7 +64,8 @@ class ObserverTest {
         return new Observer(
                 context,
                 MemberSettings.of(ME, "", ""),
-                new TaskSlot(context.postgres(), context.threads(), time, mailbox),
+                new TaskSlot(
+                        context.postgres(), context.watchdog(), context.threads(), time, mailbox),
                 new Requests(),
                 voteState);
     }

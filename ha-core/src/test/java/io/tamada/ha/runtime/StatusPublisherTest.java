@@ -36,7 +36,9 @@ class StatusPublisherTest {
     private StatusPublisher statusPublisher() {
         Mailbox mailbox = new WakeUpQueue(time, Duration.ofSeconds(1));
         EngineContext context = StubContext.of(ME, time, mailbox);
-        TaskSlot tasks = new TaskSlot(context.postgres(), context.threads(), time, mailbox);
+        TaskSlot tasks =
+                new TaskSlot(
+                        context.postgres(), context.watchdog(), context.threads(), time, mailbox);
         Observer observer =
                 new Observer(
                         context,

@@ -19,6 +19,7 @@ public final class Doctor {
                     new DataDirectoryCheck(),
                     new SecretsCheck(),
                     new TlsCheck(),
+                    new TransitionCheck(),
                     new AccessCheck(),
                     new ReplicationCheck(),
                     new ServerCheck(),

@@ -1,10 +1,11 @@
 package io.tamada.node.doctor;
 
-import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.Values;
+import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.settings.AgentKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,7 +39,7 @@ final class FencingCheck implements Check {
         }
         if (!OFF.contains(mode)) {
             device(context, REQUIRED.contains(mode), found);
-            margin(context, REQUIRED.contains(mode), found);
+            margin(context, found);
         }
         return found;
     }
@@ -99,28 +100,22 @@ final class FencingCheck implements Check {
                                 remedy));
     }
 
-    private static void margin(DiagnosticContext context, boolean required, List<Diagnosis> found) {
-        if (!required && context.text("watchdog", "safety_margin") == null) {
-            return;
-        }
-        HaTimings timings = context.cluster().timings();
-        long ttl = timings.ttl().toSeconds();
-        long margin =
-                Values.integer(context.text("watchdog", "safety_margin"))
-                        .orElse(AgentKeys.WATCHDOG_SAFETY_MARGIN.defaultValue());
-        long timeout = margin == -1 ? ttl / 2 : ttl - margin;
-        if (timeout < timings.loopWait().toSeconds()) {
+    private static void margin(DiagnosticContext context, List<Diagnosis> found) {
+        Duration ttl = context.cluster().timings().ttl();
+        long given = Values.integer(context.text("watchdog", "safety_margin")).orElse(-1);
+        long used = LeaseMargins.watchdog(ttl, given).toSeconds();
+        if (used < given) {
             found.add(
-                    Diagnosis.problem(
+                    Diagnosis.warning(
                             "watchdog",
-                            context.named("watchdog", "safety_margin")
-                                    + ": leaves a watchdog timeout of "
-                                    + timeout
-                                    + " s with a ttl of "
-                                    + ttl
-                                    + " s, which is less than loop_wait",
-                            "a healthy host would be reset between two HA cycles, so the watchdog is not used",
-                            "decrease safety_margin, or increase ttl"));
+                            "%s: does not fit a ttl of %d s"
+                                    .formatted(
+                                            context.named("watchdog", "safety_margin"),
+                                            ttl.toSeconds()),
+                            "the watchdog would fire on a healthy host, so a margin of "
+                                    + used
+                                    + " s is used",
+                            "remove the setting, decrease safety_margin, or increase ttl"));
         }
     }
 }

@@ -155,6 +155,15 @@ final class DeviceFile {
         return new IOException(text.getString(0));
     }
 
+    /// Closes a watchdog in the way that stops its timer.
+    void magicClose() throws IOException {
+        try {
+            write("V");
+        } finally {
+            close();
+        }
+    }
+
     void close() {
         if (closed) {
             return;

@@ -1,5 +1,6 @@
 package io.tamada.pg.guard;
 
+import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.pg.process.RuntimeFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -142,6 +143,21 @@ final class GuardFile {
         write(
                 new Published(
                         last.sequence() + 1, last.generation(), armed, askAtNanos, killAtNanos));
+    }
+
+    /// Has the guard stop the server by this time.
+    void fenceBefore(long nanos) throws IOException {
+        write(true, nanos - LeaseMargins.GUARD.toNanos(), nanos - LeaseMargins.KILL.toNanos());
+    }
+
+    /// Names a watchdog device, on a line after the records.
+    synchronized void device(String name) throws IOException {
+        file.seek(2L * WIDTH);
+        file.write((name + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    String device() throws IOException {
+        return Files.readString(path).lines().skip(2).findFirst().orElse("");
     }
 
     /// Makes guards of earlier generations exit.

@@ -62,11 +62,7 @@ final class KernelWatchdog implements WatchdogDevice {
 
     @Override
     public boolean disarm() throws IOException {
-        try {
-            file.write("V");
-        } finally {
-            file.close();
-        }
+        file.magicClose();
         return (options & MAGIC_CLOSE) != 0;
     }
 

@@ -1,7 +1,6 @@
 package io.tamada.pg.guard;
 
 import io.tamada.ha.model.Errors;
-import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
@@ -28,9 +27,6 @@ public final class LeaseGuard implements Watchdog {
     }
 
     private static final System.Logger LOG = System.getLogger(LeaseGuard.class.getName());
-
-    /// The immediate shutdown gets half of the guard's margin. SIGKILL follows.
-    private static final Duration KILL = LeaseMargins.GUARD.dividedBy(2);
 
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(1);
 
@@ -232,8 +228,7 @@ public final class LeaseGuard implements Watchdog {
             return;
         }
         try {
-            published.write(
-                    true, expiryNanos - LeaseMargins.GUARD.toNanos(), expiryNanos - KILL.toNanos());
+            published.fenceBefore(expiryNanos);
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.ERROR,

@@ -1,49 +1,64 @@
 package io.tamada.pg.guard;
 
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.guard.WatchdogSettings.Mode;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Fences the host with a watchdog device, which resets the host if the leader does not renew its
 /// lease.
 ///
-/// The timer is restarted while the agent is the leader and its HA loop is running, but never so
-/// that it would fire after the lease expires. If the DCS responds late or not at all, the timeout
-/// is shortened.
+/// The timer is restarted every second while the lease lasts, but never so that it would fire after
+/// the lease expires.
 public final class MachineWatchdog implements Watchdog {
 
     private static final System.Logger LOG = System.getLogger(MachineWatchdog.class.getName());
 
-    /// The maximum that the kernel interface accepts.
-    private static final int TIMEOUT_MAX = 65_534;
-
     /// How long an existing device is considered unusable after a failure.
     private static final Duration UNUSABLE = Duration.ofSeconds(60);
 
-    private final TimeSource time;
+    private static final long SECOND = 1_000_000_000L;
 
+    private final TimeSource time;
+    private final TimerRecord record;
     private WatchdogSettings settings;
     private WatchdogSettings inUse;
     private @Nullable WatchdogDevice device;
     private Duration ttl = Duration.ZERO;
-    private Duration loopWait = Duration.ZERO;
+    private boolean wanted;
     private int counting;
-    private boolean tooLong;
-    private boolean expiryIsKnown;
+    private long firesAtNanos;
+    private long keepaliveAtNanos;
     private long expiryNanos;
     private boolean failed;
     private long failedAtNanos;
     private String problem = "";
 
+    /// Creates a watchdog that only this object can disarm. If the process dies while it is armed,
+    /// the host is reset.
     public MachineWatchdog(WatchdogSettings settings, TimeSource time) {
+        this(settings, TimerRecord.unshared(), time);
+    }
+
+    /// Creates a watchdog that the [LeaseGuard] and the next agent of this data directory can
+    /// disarm once the server is stopped. Create it before that guard is started.
+    public MachineWatchdog(WatchdogSettings settings, Path dataDirectory, TimeSource time) {
+        this(settings, TimerRecord.of(dataDirectory, time.nanos()), time);
+    }
+
+    private MachineWatchdog(WatchdogSettings settings, TimerRecord record, TimeSource time) {
         this.settings = settings;
         this.inUse = settings;
+        this.record = record;
         this.time = time;
+        expiryNanos = time.nanos();
     }
 
     /// Replaces the settings. An armed watchdog applies them at the next keepalive.
@@ -53,28 +68,69 @@ public final class MachineWatchdog implements Watchdog {
         problem = "";
     }
 
-    @Override
-    public synchronized boolean activate(Duration newTtl, Duration newLoopWait) {
-        ttl = newTtl;
-        loopWait = newLoopWait;
-        if (device == null && settings.mode() != Mode.OFF && !isThoughtUnusable()) {
-            arm();
+    /// Returns why a member that can lead now could not with these settings and this `ttl`; null if
+    /// no reason is known. Only a leader tries the device, because opening it starts its timer.
+    public synchronized @Nullable String obstacle(WatchdogSettings changed, Duration changedTtl) {
+        if (changed.mode() != Mode.REQUIRED || !isHealthy()) {
+            return null;
         }
+        int longest = WatchdogTimetable.of(changed, changedTtl).longest();
+        try {
+            if (device != null && isSameDevice(changed)) {
+                if (!device.canSetTimeout()) {
+                    check(counting, longest, changed);
+                }
+            } else if (!Files.isWritable(changed.device())) {
+                throw new IOException("it does not exist, or this user cannot write to it");
+            } else if (wanted && device == null) {
+                WatchdogDevice tried = WatchdogDevice.open(changed.driver(), changed.device());
+                try {
+                    check(tried.adjust(longest), longest, changed);
+                } finally {
+                    boolean _ = tried.disarm();
+                }
+            }
+            return null;
+        } catch (IOException e) {
+            return "this member could no longer be the leader, because it requires watchdog %s: %s"
+                    .formatted(changed.device(), Errors.text(e));
+        }
+    }
+
+    @Override
+    public synchronized boolean activate(Duration newTtl, Duration loopWait) {
+        ttl = newTtl;
+        wanted = true;
+        arm();
         return device != null || settings.mode() != Mode.REQUIRED;
     }
 
     private void arm() {
+        if (device != null || settings.mode() == Mode.OFF || isThoughtUnusable()) {
+            return;
+        }
         try {
-            int wanted = wanted();
+            WatchdogTimetable timetable = WatchdogTimetable.of(settings, ttl);
             WatchdogDevice opened = WatchdogDevice.open(settings.driver(), settings.device());
             inUse = settings;
             device = opened;
-            counting = 0;
-            prepare(opened, wanted);
-            // Armed either for a promotion that will acquire the lease, or for a lease already
-            // held.
-            boolean leads = expiryIsKnown && expiryNanos - time.nanos() > 0;
-            feed(opened, leads ? (int) Math.min(wanted, secondsLeft()) : wanted);
+            record.opened(settings.device());
+            // Without a lease, it is armed for a promotion that will acquire one.
+            counting =
+                    opened.adjust(
+                            left() > 0
+                                    ? Math.max(
+                                            WatchdogTimetable.TIMEOUT_MIN,
+                                            timetable.timeout(left(), 0))
+                                    : timetable.longest());
+            check(counting, timetable.longest(), settings);
+            feed(opened);
+            keepaliveAtNanos = time.nanos() + WatchdogTimetable.untilKeepalive(left());
+            // A virtual thread would have to wait for a carrier.
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("watchdog-keepalive")
+                    .start(() -> keepFeeding(opened));
             failed = false;
             problem = "";
             LOG.log(
@@ -89,40 +145,15 @@ public final class MachineWatchdog implements Watchdog {
         }
     }
 
-    /// Returns the required timeout in seconds.
-    private int wanted() throws IOException {
-        Duration timeout = settings.timeout(ttl);
-        if (timeout.toSeconds() < 1 || timeout.compareTo(loopWait) < 0) {
-            throw new IOException(
-                    "with ttl "
-                            + ttl.toSeconds()
-                            + " and watchdog.safety_margin "
-                            + settings.safetyMarginSeconds()
-                            + " its timeout would be "
-                            + timeout.toSeconds()
-                            + " s, which is less than loop_wait "
-                            + loopWait.toSeconds());
+    private static void check(int timeout, int longest, WatchdogSettings settings)
+            throws IOException {
+        if (timeout < WatchdogTimetable.TIMEOUT_MIN) {
+            throw new IOException("its timeout is " + timeout + " s, which is too short");
         }
-        return (int) Math.min(TIMEOUT_MAX, timeout.toSeconds());
-    }
-
-    private void prepare(WatchdogDevice opened, int wanted) throws IOException {
-        if (opened.canSetTimeout()) {
-            opened.setTimeout(wanted);
-        }
-        counting = opened.timeout();
-        if (counting < Math.max(1, loopWait.toSeconds())) {
-            throw new IOException(
-                    "its timeout is " + counting + " s, which is less than loop_wait");
-        }
-        tooLong = counting > wanted;
-        if (tooLong) {
+        if (timeout > longest) {
             String text =
-                    "its timeout is "
-                            + counting
-                            + " s instead of "
-                            + wanted
-                            + " s, which is longer than the leader lease allows";
+                    "its timeout is %d s instead of %d s, which is longer than the leader lease allows"
+                            .formatted(timeout, longest);
             if (settings.mode() == Mode.REQUIRED) {
                 throw new IOException(text);
             }
@@ -158,81 +189,108 @@ public final class MachineWatchdog implements Watchdog {
     @Override
     public synchronized void keepAlive(long expiry) {
         expiryNanos = expiry;
-        expiryIsKnown = true;
-        if (device == null) {
-            return;
+        if (!wanted && record.inheritedUntilNanos() != null) {
+            // In failsafe mode, the engine continues an earlier agent's lead without activating
+            // this.
+            wanted = true;
+            ttl = Duration.ofSeconds(Math.max(HaTimings.TTL_MIN, Math.ceilDiv(left(), SECOND)));
         }
-        if (!settings.equals(inUse)) {
-            takeSettings();
+        if (settings.mode() == Mode.OFF || !isSameDevice(settings)) {
+            disarm();
         }
-        restartTimer();
+        if (device != null) {
+            restartTimer(device);
+            notifyAll();
+        } else if (wanted && left() >= SECOND) {
+            arm();
+            record.disarmInherited();
+        }
+    }
+
+    private boolean isSameDevice(WatchdogSettings other) {
+        return other.driver() == inUse.driver() && other.device().equals(inUse.device());
     }
 
     @Override
     public synchronized void engineTurns() {
-        if (expiryIsKnown) {
-            restartTimer();
+        if (device != null) {
+            restartTimer(device);
         }
     }
 
-    private void restartTimer() {
-        WatchdogDevice armed = device;
-        if (armed != null) {
-            int wanted;
-            try {
-                wanted = wanted();
-            } catch (IOException e) {
-                giveUp(Errors.text(e));
-                return;
+    private synchronized void keepFeeding(WatchdogDevice armed) {
+        try {
+            while (armed.equals(device)) {
+                if (keepaliveAtNanos - time.nanos() <= 0) {
+                    restartTimer(armed);
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, keepaliveAtNanos - time.nanos());
             }
-            try {
-                feed(armed, (int) Math.min(wanted, secondsLeft()));
-            } catch (IOException e) {
-                LOG.log(
-                        System.Logger.Level.ERROR,
-                        "Could not send a keepalive to watchdog {0}: {1}",
-                        inUse.device(),
-                        Errors.text(e));
-            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
-    }
-
-    private void takeSettings() {
-        boolean same =
-                settings.driver() == inUse.driver() && settings.device().equals(inUse.device());
-        if (settings.mode() == Mode.OFF || !same) {
-            disarm();
-        }
-        inUse = settings;
-        if (device == null && settings.mode() != Mode.OFF) {
-            arm();
-        }
-    }
-
-    /// Returns the whole seconds until the lease expires.
-    private long secondsLeft() {
-        return (expiryNanos - time.nanos()) / 1_000_000_000L;
     }
 
     /// Restarts the timer, unless it would then fire after the lease expires.
-    private void feed(WatchdogDevice armed, int due) throws IOException {
+    private void restartTimer(WatchdogDevice armed) {
+        WatchdogTimetable timetable = WatchdogTimetable.of(settings, ttl);
+        long now = time.nanos();
+        long left = expiryNanos - now;
+        keepaliveAtNanos = now + WatchdogTimetable.untilKeepalive(left);
+        int due = timetable.timeout(left, firesAtNanos - now);
         if (due < 1) {
             return;
         }
-        if (armed.canSetTimeout()) {
+        try {
             if (counting != due) {
-                armed.setTimeout(due);
-                counting = armed.timeout();
+                counting = armed.adjust(due);
             }
-        } else if (counting > due && !tooLong) {
-            return;
+            // A device that cannot count so little is still better than none.
+            if (armed.canSetTimeout()
+                    || counting * SECOND <= left
+                    || counting > timetable.longest()) {
+                feed(armed);
+            }
+        } catch (IOException e) {
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "Could not send a keepalive to watchdog {0}: {1}",
+                    inUse.device(),
+                    Errors.text(e));
         }
+    }
+
+    private void feed(WatchdogDevice armed) throws IOException {
+        long now = time.nanos();
         armed.keepAlive();
+        firesAtNanos = now + counting * SECOND;
+        record.firesAt(inUse.device(), firesAtNanos);
+    }
+
+    /// Returns the nanoseconds until the lease expires.
+    private long left() {
+        return expiryNanos - time.nanos();
+    }
+
+    @Override
+    public synchronized @Nullable Long inheritedUntilNanos() {
+        return record.inheritedUntilNanos();
+    }
+
+    /// No primary starts in the last second of a lease, and a renewal arms the device again.
+    @Override
+    public synchronized void serverStopped() {
+        if (left() < SECOND) {
+            disarm();
+            record.disarmInherited();
+        }
     }
 
     @Override
     public synchronized void disable() {
+        wanted = false;
         disarm();
+        record.disarmInherited();
     }
 
     private void disarm() {
@@ -241,6 +299,7 @@ public final class MachineWatchdog implements Watchdog {
         if (armed == null) {
             return;
         }
+        notifyAll();
         try {
             if (!armed.disarm()) {
                 LOG.log(
@@ -256,6 +315,7 @@ public final class MachineWatchdog implements Watchdog {
                     inUse.device(),
                     Errors.text(e));
         }
+        record.disarmed();
     }
 
     @Override
@@ -274,8 +334,11 @@ public final class MachineWatchdog implements Watchdog {
     public synchronized void close() {
         WatchdogDevice armed = device;
         device = null;
+        wanted = false;
+        notifyAll();
         if (armed != null) {
             armed.abandon();
         }
+        record.close();
     }
 }

@@ -39,11 +39,7 @@ final class TestingWatchdog implements WatchdogDevice {
 
     @Override
     public boolean disarm() throws IOException {
-        try {
-            file.write("V");
-        } finally {
-            file.close();
-        }
+        file.magicClose();
         return true;
     }
 

@@ -29,6 +29,14 @@ interface WatchdogDevice {
     /// Returns the timeout in seconds.
     int timeout() throws IOException;
 
+    /// Sets the timeout if that is possible, and returns the one in effect.
+    default int adjust(int seconds) throws IOException {
+        if (canSetTimeout()) {
+            setTimeout(seconds);
+        }
+        return timeout();
+    }
+
     /// Restarts the timer.
     void keepAlive() throws IOException;
 

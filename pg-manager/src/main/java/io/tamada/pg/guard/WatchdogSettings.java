@@ -4,7 +4,6 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Values;
 import io.tamada.ha.settings.AgentKeys;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -64,13 +63,5 @@ public record WatchdogSettings(Mode mode, Driver driver, Path device, long safet
 
     private static String text(@Nullable Object value, String whenAbsent) {
         return value == null ? whenAbsent : value.toString();
-    }
-
-    /// Returns the time from the last keepalive until the watchdog fires. It may be too short to be
-    /// usable.
-    Duration timeout(Duration ttl) {
-        return safetyMarginSeconds < 0
-                ? Duration.ofSeconds(ttl.toSeconds() / 2)
-                : ttl.minusSeconds(safetyMarginSeconds);
     }
 }

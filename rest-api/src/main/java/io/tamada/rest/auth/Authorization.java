@@ -25,14 +25,21 @@ public final class Authorization {
     }
 
     private final RestSettings settings;
+    private final List<Credentials> accepted;
     private final Allowlist allowed;
     private final MemberAddresses members;
     private final OriginValidator origins;
     private final AuthRateLimiter rateLimiter;
 
+    /// @param accepted empty if no password is needed
     /// @param rateLimiter shared across reloads, so that earlier failed attempts still count
-    public Authorization(RestSettings settings, HostNames names, AuthRateLimiter rateLimiter) {
+    public Authorization(
+            RestSettings settings,
+            List<Credentials> accepted,
+            HostNames names,
+            AuthRateLimiter rateLimiter) {
         this.settings = settings;
+        this.accepted = accepted;
         this.members = new MemberAddresses(names);
         this.allowed = new Allowlist(settings.allowlist(), names);
         this.origins = new OriginValidator(settings);
@@ -68,14 +75,13 @@ public final class Authorization {
                 && !request.clientCertificate()) {
             return Response.text(403, "client certificate required");
         }
-        Credentials credentials = settings.credentials();
-        return credentials == null ? null : refusal(credentials, guard, request, view);
+        return accepted.isEmpty() ? null : passwordRefusal(guard, request, view);
     }
 
-    private @Nullable Response refusal(
-            Credentials wanted, Guard guard, Request request, @Nullable ClusterView view)
-            throws InterruptedException {
-        if (request.authorization() == null) {
+    private @Nullable Response passwordRefusal(
+            Guard guard, Request request, @Nullable ClusterView view) throws InterruptedException {
+        String header = request.authorization();
+        if (header == null) {
             return unauthorized("no auth header received");
         }
         if (rateLimiter.isLimited(request.remote())
@@ -85,7 +91,7 @@ public final class Authorization {
                             "too many failed authentication attempts from this address; try again later")
                     .with("Retry-After", "1");
         }
-        if (wanted.match(request.authorization())) {
+        if (accepted.stream().anyMatch(credentials -> credentials.match(header))) {
             return null;
         }
         rateLimiter.recordFailure(request.remote());

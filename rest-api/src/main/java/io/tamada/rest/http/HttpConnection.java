@@ -43,6 +43,9 @@ final class HttpConnection implements Runnable {
     /// after this many requests, because the HA loop runs on the same carriers.
     private static final int YIELD_INTERVAL = 16;
 
+    /// The first byte of a TLS handshake.
+    private static final int TLS_RECORD = 0x16;
+
     private static final byte[] CONTINUE =
             "HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -111,7 +114,12 @@ final class HttpConnection implements Runnable {
     @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not preempted
     private void serve(HttpInput in) throws IOException {
         boolean open = true;
-        for (long served = 1; open && in.await() && becomeBusy(); served++) {
+        for (long served = 1;
+                open
+                        && in.await()
+                        && (socket instanceof SSLSocket || listener.acceptsPlain())
+                        && becomeBusy();
+                served++) {
             open = guard.guarded(() -> exchange(in)) && becomeIdle();
             if (served % YIELD_INTERVAL == 0) {
                 Thread.yield();
@@ -132,10 +140,17 @@ final class HttpConnection implements Runnable {
     private void serveTls(SSLContext context) throws IOException {
         PushbackInputStream raw = new PushbackInputStream(tcp.getInputStream());
         int first = raw.read();
-        if (first < 0 || !becomeBusy()) {
+        if (first < 0) {
             return;
         }
         raw.unread(first);
+        if (first != TLS_RECORD && listener.acceptsPlain()) {
+            serve(new HttpInput(raw));
+            return;
+        }
+        if (!becomeBusy()) {
+            return;
+        }
         // TLS reads this stream to its end before it would read from the socket itself.
         HandshakeInput input = new HandshakeInput(raw, listener.handshakeTurns());
         SSLSocket secure = (SSLSocket) context.getSocketFactory().createSocket(tcp, input, true);

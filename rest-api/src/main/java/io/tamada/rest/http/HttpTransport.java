@@ -21,6 +21,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -57,6 +58,7 @@ public final class HttpTransport implements AutoCloseable {
 
     private final ServerSocket server;
     private final @Nullable SSLContext tls;
+    private final BooleanSupplier tlsOptional;
     private final TimeSource time;
     private final ExecutorService threads;
     private final TransferGuard guard;
@@ -74,17 +76,20 @@ public final class HttpTransport implements AutoCloseable {
     /// Binds the address and starts accepting connections.
     ///
     /// @param tls null for plain HTTP
+    /// @param tlsOptional whether plain HTTP is served beside TLS
     /// @param answers the request handler; must not throw
     /// @throws IOException if the address cannot be bound
     public HttpTransport(
             RestSettings settings,
             @Nullable SSLContext tls,
+            BooleanSupplier tlsOptional,
             TimeSource time,
             Function<Request, Response> answers)
             throws IOException {
         this.answers = answers;
         this.settings = settings;
         this.tls = tls;
+        this.tlsOptional = tlsOptional;
         this.time = time;
         this.keepAliveLimiter = new KeepAliveLimiter(time, IDLE_MAX);
         InetSocketAddress address = settings.listen().toBind();
@@ -192,6 +197,10 @@ public final class HttpTransport implements AutoCloseable {
 
     @Nullable SSLContext tls() {
         return tls;
+    }
+
+    boolean acceptsPlain() {
+        return tls == null || tlsOptional.getAsBoolean();
     }
 
     Instant now() {

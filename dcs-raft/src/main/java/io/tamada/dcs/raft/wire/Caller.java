@@ -54,6 +54,10 @@ public final class Caller implements AutoCloseable {
         this.idleTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(idleTimeoutMillis);
     }
 
+    public Network network() {
+        return network;
+    }
+
     /// Sets the listener for new connections.
     public void onConnected(Consumer<Address> listener) {
         connected = listener;

@@ -2,6 +2,7 @@ package io.tamada.dcs.raft.wire;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
@@ -53,6 +54,16 @@ public final class GroupSecret {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("HMAC is not available in this Java runtime", e);
         }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof GroupSecret secret && MessageDigest.isEqual(root, secret.root);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(root);
     }
 
     @Override

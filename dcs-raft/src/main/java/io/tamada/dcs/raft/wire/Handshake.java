@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.List;
 
 /// Mutual challenge-response authentication with the group's secret. It yields two keys that are
 /// unique to the connection.
@@ -33,7 +34,7 @@ final class Handshake {
     ///
     /// @param peerGroup the group ID that the peer presented
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Keys(byte[] sending, byte[] receiving, GroupId peerGroup) {}
+    record Keys(byte[] sending, byte[] receiving, GroupId peerGroup, GroupSecret secret) {}
 
     /// Runs the client side of the handshake.
     ///
@@ -62,20 +63,28 @@ final class Handshake {
         return new Keys(
                 secret.derive("client to server", mine, theirs),
                 secret.derive("server to client", mine, theirs),
-                groupIn(theirs));
+                groupIn(theirs),
+                secret);
     }
 
     /// Runs the server side of the handshake.
     ///
     /// @throws WrongPasswordException if the client fails to authenticate
-    static Keys accept(InputStream in, OutputStream out, GroupSecret secret, GroupId group)
+    static Keys accept(InputStream in, OutputStream out, List<GroupSecret> secrets, GroupId group)
             throws IOException {
         DataInputStream data = new DataInputStream(in);
         byte[] theirs = heard(data);
         byte[] mine = hello(out, group);
         byte[] proof = new byte[PROOF];
         data.readFully(proof);
-        if (!MessageDigest.isEqual(proof, secret.derive("client proof", theirs, mine))) {
+        GroupSecret secret =
+                secrets.stream()
+                        .filter(each ->
+                                MessageDigest.isEqual(
+                                        proof, each.derive("client proof", theirs, mine)))
+                        .findFirst()
+                        .orElse(null);
+        if (secret == null) {
             out.write(0);
             out.flush();
             throw new WrongPasswordException(
@@ -87,7 +96,8 @@ final class Handshake {
         return new Keys(
                 secret.derive("server to client", theirs, mine),
                 secret.derive("client to server", theirs, mine),
-                groupIn(theirs));
+                groupIn(theirs),
+                secret);
     }
 
     private static byte[] hello(OutputStream out, GroupId group) throws IOException {
@@ -109,7 +119,8 @@ final class Handshake {
         byte[] magic = new byte[MAGIC.length];
         in.readFully(magic);
         if (!Arrays.equals(magic, MAGIC)) {
-            throw new WrongPasswordException("the peer does not use the Tamada Raft protocol");
+            throw new WrongPasswordException(
+                    "the peer does not use the Tamada Raft protocol, or only one side uses TLS");
         }
         byte[] nonce = new byte[NONCE];
         in.readFully(nonce);

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /// One authenticated connection. Outgoing frames pass through a bounded queue, and incoming frames
@@ -25,6 +26,7 @@ final class Link implements Closeable {
     private final Socket socket;
     private final String name;
     private final GroupId peerGroup;
+    private final Protection.Way way;
     private final FrameCipher opening;
     private final FrameCipher sealing;
     private final BlockingQueue<Frame> outgoing = new LinkedBlockingQueue<>(QUEUE_MAX);
@@ -57,6 +59,7 @@ final class Link implements Closeable {
         this.socket = socket;
         this.name = socket.getInetAddress().getHostAddress() + ":" + socket.getPort();
         this.peerGroup = keys.peerGroup();
+        this.way = new Protection.Way(keys.secret(), socket instanceof SSLSocket);
         this.opening = FrameCipher.opening(keys.receiving());
         this.sealing = FrameCipher.sealing(keys.sending());
     }
@@ -122,6 +125,10 @@ final class Link implements Closeable {
             close();
             receiver.closed();
         }
+    }
+
+    Protection.Way way() {
+        return way;
     }
 
     GroupId peerGroup() {

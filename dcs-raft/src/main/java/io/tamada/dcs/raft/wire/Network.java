@@ -1,14 +1,22 @@
 package io.tamada.dcs.raft.wire;
 
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +31,10 @@ public final class Network {
     /// The timeout for connecting and authenticating.
     static final int HANDSHAKE_MILLIS = 3_000;
 
-    private final GroupSecret secret;
-    private final @Nullable Supplier<SSLContext> tls;
+    /// The first byte of a TLS handshake.
+    private static final int TLS_RECORD = 0x16;
+
+    private volatile Protection protection;
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private volatile Predicate<Address> reachable = _ -> true;
     private volatile GroupId group = GroupId.NONE;
@@ -35,8 +45,22 @@ public final class Network {
     ///
     /// @param tls supplies the context for each new connection; null without TLS
     public Network(GroupSecret secret, @Nullable Supplier<SSLContext> tls) {
-        this.secret = secret;
-        this.tls = tls;
+        this(new Protection(List.of(secret), tls, tls == null));
+    }
+
+    public Network(Protection protection) {
+        this.protection = protection;
+    }
+
+    /// Applies to new connections. The others stay until [#closeOutdated].
+    public void protect(Protection changed) {
+        protection = changed;
+    }
+
+    /// Closes the connections that could not be made any more.
+    public void closeOutdated() {
+        List<Protection.Way> ways = protection.ways();
+        links.stream().filter(link -> !ways.contains(link.way())).forEach(Link::close);
     }
 
     /// Sets the group ID. Nodes of other groups are disconnected, and rejected from now on.
@@ -57,7 +81,7 @@ public final class Network {
 
     /// A network with the same credentials and no group ID, as a client has.
     public Network asClient() {
-        Network client = new Network(secret, tls);
+        Network client = new Network(protection);
         client.reachable = reachable;
         return client;
     }
@@ -83,31 +107,53 @@ public final class Network {
         }
     }
 
+    /// Whether a connection to the node is rejected or answered, as opposed to never made.
+    public boolean isPresent(Address node) {
+        try (Link _ = connect(node, HANDSHAKE_MILLIS)) {
+            return true;
+        } catch (IOException e) {
+            return e instanceof WrongPasswordException || e instanceof SSLException;
+        }
+    }
+
     /// Connects and authenticates.
     Link connect(Address to, int timeoutMillis) throws IOException {
         if (!reachable.test(to)) {
             throw new IOException("cut off");
         }
-        Socket plain = new Socket();
-        try {
-            plain.connect(new InetSocketAddress(to.host(), to.port()), timeoutMillis);
-            Socket socket = plain;
-            if (tls != null) {
-                socket =
-                        tls.get()
-                                .getSocketFactory()
-                                .createSocket(plain, to.host(), to.port(), true);
+        Protection now = protection;
+        IOException rejection = null;
+        for (Protection.Way way : now.ways()) {
+            Socket plain = new Socket();
+            try {
+                plain.connect(new InetSocketAddress(to.host(), to.port()), timeoutMillis);
+                Socket socket =
+                        way.tls() && now.tls() != null
+                                ? now.tls()
+                                        .get()
+                                        .getSocketFactory()
+                                        .createSocket(plain, to.host(), to.port(), true)
+                                : plain;
+                prepare(socket);
+                return kept(
+                        plain,
+                        socket,
+                        Handshake.connect(
+                                socket.getInputStream(),
+                                socket.getOutputStream(),
+                                way.secret(),
+                                group));
+            } catch (IOException e) {
+                plain.close();
+                if (!plain.isConnected()
+                        || e instanceof SocketTimeoutException
+                        || e instanceof ForeignGroupException) {
+                    throw e;
+                }
+                rejection = rejection instanceof WrongPasswordException ? rejection : e;
             }
-            prepare(socket);
-            return kept(
-                    plain,
-                    socket,
-                    Handshake.connect(
-                            socket.getInputStream(), socket.getOutputStream(), secret, group));
-        } catch (IOException e) {
-            plain.close();
-            throw e;
         }
+        throw Objects.requireNonNull(rejection);
     }
 
     /// Authenticates an incoming connection.
@@ -117,18 +163,35 @@ public final class Network {
         }
         Socket socket = accepted;
         accepted.setSoTimeout(HANDSHAKE_MILLIS);
-        if (tls != null) {
+        Protection now = protection;
+        PushbackInputStream raw = new PushbackInputStream(accepted.getInputStream());
+        int first = raw.read();
+        if (first < 0) {
+            throw new EOFException();
+        }
+        InputStream in = raw;
+        if (now.tls() != null && (first == TLS_RECORD || !now.plain())) {
             SSLSocket secured =
-                    (SSLSocket) tls.get().getSocketFactory().createSocket(accepted, null, true);
+                    (SSLSocket)
+                            now.tls()
+                                    .get()
+                                    .getSocketFactory()
+                                    .createSocket(
+                                            accepted,
+                                            new ByteArrayInputStream(new byte[] {(byte) first}),
+                                            true);
             secured.setUseClientMode(false);
             secured.setNeedClientAuth(true);
             socket = secured;
+            in = secured.getInputStream();
+        } else {
+            raw.unread(first);
         }
         prepare(socket);
         return kept(
                 accepted,
                 socket,
-                Handshake.accept(socket.getInputStream(), socket.getOutputStream(), secret, group));
+                Handshake.accept(in, socket.getOutputStream(), now.secrets(), group));
     }
 
     private static void prepare(Socket socket) throws IOException {

@@ -1,0 +1,112 @@
+package io.tamada.dcs.raft;
+
+import io.tamada.dcs.raft.wire.Address;
+import io.tamada.dcs.raft.wire.Network;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Decides whether a node without data joins a group or forms a new one.
+///
+/// A partner that rejects the connection or does not respond may have the cluster. A new group
+/// beside it would get a second, empty database.
+final class Founding {
+    private static final System.Logger LOG = System.getLogger(Founding.class.getName());
+    private static final AlarmCode WAITING = AlarmCode.critical("dcs_awaits_partners");
+    private static final int CENSUS_MILLIS = 1_000;
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    /// Nodes that are started together need this long to meet.
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
+
+    /// Who must confirm that they have no log.
+    enum Quorum {
+        ALL,
+        /// For a member that has the cluster's data. The others must be down.
+        MAJORITY
+    }
+
+    private final RaftNode node;
+    private final Network network;
+    private final Quorum quorum;
+    private final TimeSource time;
+    private volatile List<Problem> problems = List.of();
+
+    Founding(RaftNode node, Network network, Quorum quorum, TimeSource time) {
+        this.node = node;
+        this.network = network;
+        this.quorum = quorum;
+        this.time = time;
+    }
+
+    List<Problem> problems() {
+        return problems;
+    }
+
+    /// Queries the partners until the decision is clear.
+    ///
+    /// @return a partner that has a log; empty if a new group is to be formed
+    Optional<Address> awaitDecision() throws InterruptedException {
+        Deadline report = Deadline.after(time, REPORT_INTERVAL);
+        try {
+            while (true) {
+                List<Address> partners = node.settings().partners();
+                List<Address> unknown = new ArrayList<>();
+                boolean majoritySuffices = quorum == Quorum.MAJORITY;
+                for (Address partner : partners) {
+                    if (!(node.client().askOne(partner, new RaftRequest.Census(), CENSUS_MILLIS)
+                            instanceof Reply.Census census)) {
+                        unknown.add(partner);
+                    } else if (census.hasLog()) {
+                        return Optional.of(partner);
+                    } else {
+                        majoritySuffices |= census.founds();
+                    }
+                }
+                if (unknown.isEmpty()
+                        || (majoritySuffices
+                                && 2 * unknown.size() <= partners.size()
+                                && unknown.stream().noneMatch(network::isPresent))) {
+                    return Optional.empty();
+                }
+                if (report.hasPassed()) {
+                    report(unknown);
+                    report = Deadline.after(time, REPORT_INTERVAL);
+                }
+                Thread.sleep(PAUSE);
+            }
+        } finally {
+            problems = List.of();
+        }
+    }
+
+    private void report(List<Address> unknown) {
+        Problem problem =
+                WAITING.problem(
+                        unknown.stream()
+                                .map(partner ->
+                                        "%s (%s)"
+                                                .formatted(
+                                                        partner,
+                                                        Objects.requireNonNullElse(
+                                                                network.tryConnection(partner),
+                                                                "no response")))
+                                .collect(
+                                        Collectors.joining(
+                                                ", ",
+                                                "this node has no Raft data, and waits for partners that may have the cluster: ",
+                                                "")),
+                        "start them, or correct raft.password, TLS or the firewall; only if one is gone for good, remove it from raft.partner_addrs");
+        if (!problems.contains(problem)) {
+            LOG.log(System.Logger.Level.WARNING, "raft: " + problem.text());
+        }
+        problems = List.of(problem);
+    }
+}

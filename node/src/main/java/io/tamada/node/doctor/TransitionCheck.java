@@ -1,0 +1,38 @@
+package io.tamada.node.doctor;
+
+import io.tamada.configuration.LocalConfiguration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Finds a change of a password or of TLS that was left half done.
+public final class TransitionCheck implements Check {
+    TransitionCheck() {}
+
+    /// Returns the names of the settings that let a member accept both the old and the new.
+    public static List<String> settings(LocalConfiguration local) {
+        return Stream.concat(
+                        Stream.of("restapi.authentication", local.storeSection())
+                                .map(section -> section + ".alternate_password")
+                                .filter(name ->
+                                        !Objects.toString(
+                                                        local.document().at(name.split("\\.")), "")
+                                                .isBlank()),
+                        Stream.of("restapi", local.storeSection())
+                                .filter(section -> local.flag(false, section, "tls_optional"))
+                                .map(section -> section + ".tls_optional"))
+                .toList();
+    }
+
+    @Override
+    public List<Diagnosis> examine(DiagnosticContext context) {
+        return settings(context.local()).stream()
+                .map(name ->
+                        Diagnosis.warning(
+                                "secrets",
+                                context.named(name.split("\\.")) + ": a change is not finished",
+                                "this member still accepts what the change is meant to replace",
+                                "finish the change on all members as docs/security.md describes, which removes this setting"))
+                .toList();
+    }
+}
