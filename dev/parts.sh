@@ -12,7 +12,8 @@
 
 part latest-release     all   host       dev/releases --latest
 part releases           full  host       dev/releases
-part package            full  host       as_root dev/package-test
+part package            full  host       as_root dev/package-test getting-started two-members local-dcs agent-upgrade
+part first-year         full  host       as_root dev/package-test first-year existing-server
 part image              full  host       as_root dev/image-test
 part kubernetes         full  host       as_root dev/kubernetes/test
 part power-loss         full  host       dev/power-test

@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # sourced by dev/package-hosts, which sets the variables
 # Goes from the package of the last release to this one, member by member, as docs/upgrades.md says for a cluster that is not paused.
+. dev/package-scenarios/lib/writer.sh
 
+boot_installed
 say "Forming a cluster of the last release"
 for host in "${members[@]}"; do
     on "$host" dpkg --install /earlier.deb >/dev/null 2>&1
@@ -8,22 +10,14 @@ for host in "${members[@]}"; do
     on "$host" systemctl --quiet --no-block enable --now tamada
 done
 eventually has_standbys 2
-sql "$any_primary" 'CREATE TABLE written (id int PRIMARY KEY)'
-
-touch "$work/writing"
-for ((id = 1; ; id++)); do
-    [ -e "$work/writing" ] || break
-    ! sql "$any_primary" "INSERT INTO written VALUES ($id)" 2>/dev/null || echo "$id"
-done >"$work/acknowledged" &
-writer=$!
-has_acknowledged() { [ "$(wc -l <"$work/acknowledged")" -ge "$1" ]; }
-writes_go_on() { eventually has_acknowledged $(($(wc -l <"$work/acknowledged") + 10)); }
+start_writer
 
 # upgrade HOST
 upgrade() {
     say "Upgrading node$1"
     on "$1" dpkg --install /tamada.deb >/dev/null
     writes_go_on
+    on "$1" systemctl reload tamada
     on "$1" systemctl restart tamada
     eventually has_standbys 2
     writes_go_on
@@ -38,12 +32,8 @@ successor=$((leader % 3 + 1))
 eventually switch_over "$successor"
 eventually has_standbys 2
 upgrade "$leader"
-rm "$work/writing"
-wait "$writer"
-
-sql "$any_primary" 'SELECT id FROM written' >"$work/kept"
-! grep -vxFf "$work/kept" "$work/acknowledged" || fail "these acknowledged rows are lost"
+nothing_is_lost
 version=$(dpkg-deb --field "$root/tamada.deb" Version)
 runs_new_version() { [ "$(on 1 tamadactl version demo | grep -c "^node.: Tamada $version")" = 3 ]; }
 eventually runs_new_version
-say "All $(wc -l <"$work/acknowledged") acknowledged rows are there"
+say "All $(wc -l <"$work/promised") acknowledged rows are there"

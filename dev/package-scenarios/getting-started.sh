@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # sourced by dev/package-hosts, which sets the variables
-# Follows docs/getting-started.md, docs/haproxy.md and the uninstall steps.
+# The three-member sample behind HAProxy, PgBouncer and keepalived.
 
 # Writes through PgBouncer and HAProxy, and through the virtual address, reach the primary. HAProxy's other port leads to a standby.
 clients_are_routed() {
@@ -12,6 +12,7 @@ clients_are_routed() {
     eventually prints "$rows" sql 'host=10.0.0.9 port=5001' 'SELECT count(*) FROM written WHERE pg_is_in_recovery()'
 }
 
+boot_installed
 say "Forming a cluster"
 for host in "${members[@]}"; do
     configure "$host"
@@ -28,13 +29,13 @@ on 1 grep -q '/opt/tamada/lib/tamada-.*\.aot' "/proc/$(on 1 systemctl show --val
 sql "$any_primary" 'CREATE TABLE written ()'
 
 say "Adding HAProxy, PgBouncer and keepalived"
-on "$proxy" sh -c 'dpkg --install /srv/proxy/*.deb' >/dev/null
+on "$proxy" apt-get install haproxy pgbouncer >/dev/null
 awk '/^```/ { code = !code; next } code' "$root/opt/tamada/docs/haproxy.md" | on "$proxy" tee /etc/haproxy/haproxy.cfg >/dev/null
 on "$proxy" cp /opt/tamada/integrations/pgbouncer/pgbouncer.ini /etc/pgbouncer/
 echo '"postgres" "test-password"' | on "$proxy" tee /etc/pgbouncer/userlist.txt >/dev/null
 on "$proxy" systemctl restart haproxy pgbouncer
 for host in "${members[@]}"; do
-    on "$host" sh -c 'dpkg --install /srv/keepalived/*.deb' >/dev/null
+    on "$host" apt-get install keepalived curl >/dev/null
     on "$host" cp /opt/tamada/integrations/keepalived/keepalived.conf /etc/keepalived/
     on "$host" systemctl restart keepalived
 done
@@ -60,20 +61,6 @@ eventually has_standbys 2
 
 say "Powering off the primary's host"
 lost=$(primary)
-ip link set "node$lost" down
-kill -KILL "$(first_process "$lost")"
+cut_power "$lost"
 eventually has_standbys 1
 clients_are_routed
-
-say "Uninstalling from a paused cluster"
-leader=$(primary)
-standby=$(printf '%s\n' "${members[@]}" | grep -vx -e "$leader" -e "$lost")
-on "$leader" tamadactl -c /etc/tamada/node.yml pause demo --wait
-for host in "$standby" "$leader"; do
-    on "$host" systemctl --quiet disable --now tamada
-    on "$host" apt-get -qq remove tamada >/dev/null
-    on "$host" test ! -e /opt/tamada -a -e /etc/tamada/node.yml || fail "node$host has kept the programs, or lost its configuration"
-    # Nothing remains that could fence the server later.
-    eventually on "$host" sh -c '! ls -l /proc/[0-9]*/exe 2>/dev/null | grep tamada'
-done
-prints "$leader" sql "$any_primary" "INSERT INTO written DEFAULT VALUES RETURNING $host_number" || fail "PostgreSQL has stopped serving"

@@ -1,9 +1,10 @@
 # shellcheck shell=bash disable=SC2154 # sourced by dev/package-hosts, which sets the variables
 # Each member uses only the etcd server on its own host, and keeps its data below /usr.
 
+boot_installed
 say "Forming a cluster beside etcd"
 for host in "${members[@]}"; do
-    on "$host" sh -c 'dpkg --install /srv/etcd/*.deb && systemctl stop etcd && rm -rf /var/lib/etcd/default' >/dev/null
+    on "$host" sh -c 'apt-get install etcd-server && systemctl stop etcd && rm -rf /var/lib/etcd/default' >/dev/null
     on "$host" tee /etc/default/etcd >/dev/null <<END
 ETCD_NAME=node$host
 ETCD_LISTEN_PEER_URLS=http://10.0.0.$host:2380

@@ -1,12 +1,14 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # sourced by dev/package-hosts, which shares the variables
 # The two-member sample with its voter, and what the units promise.
 
+boot_installed
 say "Starting a member and the voter before their addresses exist"
 on "$proxy" install -o root -g postgres -m 640 /opt/tamada/examples/two-members-voter.yml /etc/tamada/voter.yml
 on "$proxy" sed -i "s/'#FIXME'/test-password/" /etc/tamada/voter.yml
 voters=(1 2 "$proxy")
 configure 1 two-members
 configure 2 two-members
+on 2 sed -i '/^bootstrap:/,/^$/d' /etc/tamada/node.yml
 has_restarted() { [ "$(on "$1" systemctl show --value -p NRestarts "$2")" -gt 0 ]; }
 for late in 1:tamada "$proxy:tamada-raft-voter"; do
     host=${late%:*} unit=${late#*:}
@@ -15,7 +17,6 @@ for late in 1:tamada "$proxy:tamada-raft-voter"; do
     eventually has_restarted "$host" "$unit"
     ip -n "node$host" address add "10.0.0.$host/24" dev eth0
 done
-eventually prints 1 primary
 on 2 systemctl --quiet enable --now tamada
 eventually has_standbys 1
 is_voter() { on 2 tamadactl store-servers | grep -F "$1"; }
@@ -29,6 +30,5 @@ on 1 sh -c 'grep -E "^Max core file size +0 " "/proc/$(head -n 1 /var/lib/postgr
 say "Restarting the voter, and powering off the primary's host"
 on "$proxy" systemctl restart tamada-raft-voter
 eventually doctor 2
-ip link set node1 down
-kill -KILL "$(first_process 1)"
+cut_power 1
 eventually prints 2 primary

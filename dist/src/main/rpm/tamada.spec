@@ -1,4 +1,4 @@
-# Packs the tree that dev/package has prepared for the .deb. It defines tamada_version and tree.
+# Packs the tree that dev/package has prepared for the .deb. It defines tamada_version, glibc_version and tree.
 %global __os_install_post %{nil}
 %global _build_id_links none
 
@@ -9,7 +9,7 @@ Summary: High availability for PostgreSQL
 License: Apache-2.0
 AutoReqProv: no
 Requires(pre): shadow-utils
-Requires: coreutils, findutils, grep
+Requires: coreutils, findutils, grep, glibc >= %{glibc_version}
 
 %description
 Elects a primary through a distributed configuration store (DCS), configures
@@ -31,9 +31,9 @@ rm -rf /opt/tamada/lib/*.aot /opt/tamada/lib/*.aot.making
 
 # Runs last, when the jars of the previous release are gone. An upgrade restarts neither the agent nor PostgreSQL.
 %posttrans
-install -d -o postgres -g postgres -m 0755 /var/lib/postgresql
-install -d -o postgres -g postgres -m 0700 /var/lib/tamada
-install -d -o root -g postgres -m 0750 /etc/tamada
+[ -e /var/lib/postgresql ] || install -d -o postgres -g postgres -m 0755 /var/lib/postgresql
+[ -e /var/lib/tamada ] || install -d -o postgres -g postgres -m 0700 /var/lib/tamada
+[ -e /etc/tamada ] || install -d -o root -g postgres -m 0750 /etc/tamada
 if [ -r /opt/tamada/lib/classes.lst ]; then
     sh /opt/tamada/libexec/make-cache.sh || echo "No class cache was created, so the agent starts more slowly." >&2
 fi
@@ -42,7 +42,7 @@ fi
 %preun
 if [ "$1" = 0 ]; then
     rm -rf /opt/tamada/lib/*.aot /opt/tamada/lib/*.aot.making
-    [ ! -d /run/systemd/system ] || systemctl disable --now tamada tamada-raft-voter || true
+    [ ! -d /run/systemd/system ] || systemctl disable --now tamada tamada-raft-voter tamada-softdog || true
 fi
 
 %files
