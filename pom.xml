@@ -278,7 +278,7 @@
       </dependency>
       <dependency>
         <groupId>org.apache.curator</groupId>
-        <artifactId>curator-recipes</artifactId>
+        <artifactId>curator-framework</artifactId>
         <version>${curator.version}</version>
         <exclusions>
           <exclusion>

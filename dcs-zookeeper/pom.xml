@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
+      <artifactId>curator-framework</artifactId>
     </dependency>
     <!-- Needed for TLS, and referenced by classes that are also loaded without TLS. -->
     <dependency>

@@ -207,6 +207,7 @@ require_servers() {
     local servers=(etcd patroni postgresql-current)
     [ "${TAMADA_TIER:-}" = quick ] ||
         servers+=(etcd-3.5 strace kerberos consul kubernetes postgresql-{9.6,{10..14},16,17,18,19} barman pgbackrest pgbouncer{,-current} keepalived vip-manager prometheus)
+    [[ ${TAMADA_TIER:-} =~ ^(quick|all)$ ]] || servers+=(zookeeper-3.4 exhibitor moto etcd-3.3)
     "$repository/dev/servers/install" "${servers[@]}" ||
         say "Tests that need the missing servers are skipped." >&2
     [ ! -x "$TAMADA_SERVERS/postgresql-current/bin/postgres" ] || PATH=$(readlink -f "$TAMADA_SERVERS/postgresql-current/bin"):$PATH

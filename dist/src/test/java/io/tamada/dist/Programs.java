@@ -69,6 +69,34 @@ public final class Programs {
         return path;
     }
 
+    /// Returns the command that runs another in a network namespace with nothing but loopback; the
+    /// test is skipped where that cannot be set up.
+    public static List<String> privateNetwork() {
+        Optional<Path> ip = find("ip");
+        assumeTrue(ip.isPresent(), "iproute2 is not installed");
+        return List.of(
+                "unshare",
+                "--user",
+                "--map-current-user",
+                "--keep-caps",
+                "--net",
+                "sh",
+                "-c",
+                "\"$0\" link set lo up && exec \"$@\"",
+                ip.orElseThrow().toString());
+    }
+
+    /// Returns the command that runs a class of the tests in a JVM of its own.
+    public static List<String> java(Class<?> main) {
+        return List.of(
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                main.getName());
+    }
+
     /// An earlier release, which `dev/releases` builds; the test is skipped where it is not there.
     public static Software release(String commit) {
         Path tree = Path.of(System.getenv().getOrDefault("TAMADA_RELEASES", "/"), commit);

@@ -151,6 +151,17 @@ final class ConsulAgent implements AutoCloseable {
                 by);
     }
 
+    /// Returns the version of the local agent; none if the token may not read it.
+    List<String> versions(Deadline by) throws InterruptedException {
+        return transport.send(
+                                Call.of(consul ->
+                                        consul.agentClient().getAgent().getConfig().getVersion()),
+                                by)
+                        instanceof Answer.Answered<String> answered
+                ? Optional.ofNullable(answered.value()).stream().toList()
+                : List.of();
+    }
+
     // ---- retries
 
     private <T> Answer<T> idempotent(Call<T> call, Deadline by) throws InterruptedException {

@@ -3,6 +3,7 @@ package io.tamada.dcs.consul;
 import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
+import io.tamada.dcs.ServerVersion;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.Subscription;
@@ -46,6 +47,7 @@ final class ConsulStore implements KeyValueStore {
     private final ConsulWatch watch;
     private final ConsistencyMode readMode;
     private final @Nullable ServiceRegistration service;
+    private final ServerVersion version = new ServerVersion("Consul", "1.5", 5, this::versions);
     private final AccessDenial denial = new AccessDenial();
     private volatile boolean closed;
 
@@ -81,7 +83,7 @@ final class ConsulStore implements KeyValueStore {
         if (closed) {
             return new Range.Unknown(CLOSED);
         }
-        return switch (recorded(agent.tree(keys.prefix(), readMode, by))) {
+        return switch (recorded(agent.tree(keys.prefix(), readMode, by), by)) {
             case Answer.NoResponse(String problem, _) -> new Range.Unknown(problem);
             case Answer.Answered<List<Value>> answered when answered.status() == 404 -> empty(by);
             case Answer.Answered<List<Value>> answered -> {
@@ -93,7 +95,12 @@ final class ConsulStore implements KeyValueStore {
         };
     }
 
-    private <T> Answer<T> recorded(Answer<T> read) {
+    private List<String> versions(Deadline by) throws InterruptedException {
+        return agent.versions(by);
+    }
+
+    private <T> Answer<T> recorded(Answer<T> read, Deadline by) {
+        version.record(read instanceof Answer.Answered, by.source());
         denial.record(
                 read instanceof Answer.Answered<T> a && a.status() == 403 ? a.problem() : null);
         return read;
@@ -102,7 +109,7 @@ final class ConsulStore implements KeyValueStore {
     /// Consul omits keys that the token cannot read from a list, so a hidden cluster looks like a
     /// missing one. A request for a single key distinguishes the two.
     private Range empty(Deadline by) throws InterruptedException {
-        return switch (recorded(agent.key(keys.prefix(), readMode, by))) {
+        return switch (recorded(agent.key(keys.prefix(), readMode, by), by)) {
             case Answer.NoResponse(String problem, _) -> new Range.Unknown(problem);
             case Answer.Answered<List<Value>> answered ->
                     answered.status() == 404
@@ -293,6 +300,7 @@ final class ConsulStore implements KeyValueStore {
     @Override
     public List<Problem> problems() {
         List<Problem> all = new ArrayList<>(denial.problems());
+        all.addAll(version.problems());
         if (service != null) {
             all.addAll(service.problems());
         }

@@ -32,6 +32,7 @@ import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Stores one cluster's keys through the etcd v3 API. A session is an etcd lease, and a key belongs
@@ -90,6 +91,7 @@ final class Etcd3Store implements KeyValueStore {
         long askedAt = wire.time().nanos();
         Reply<RangeResponse> reply =
                 wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by);
+        wire.version().record(reply instanceof Reply.Answered, wire.time());
         denial.record(
                 reply instanceof Reply.Denied<RangeResponse>(var status, String problem)
                                 && EtcdAuthentication.isDenial(status)
@@ -110,7 +112,8 @@ final class Etcd3Store implements KeyValueStore {
 
     @Override
     public List<Problem> problems() {
-        return denial.problems();
+        return Stream.concat(denial.problems().stream(), wire.version().problems().stream())
+                .toList();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.tamada.dcs.ServerVersion;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
@@ -33,6 +34,7 @@ final class Etcd3Wire implements AutoCloseable {
 
     private final Servers servers;
     private final Channels channels;
+    private final ServerVersion version;
     private final EtcdAuthentication authentication;
     private final Discovery discovery;
     private final TimeSource time;
@@ -51,10 +53,16 @@ final class Etcd3Wire implements AutoCloseable {
         this.authentication = new EtcdAuthentication(settings.login());
         this.discovery = new Discovery(servers, settings.discovers(), time);
         this.time = time;
+        this.version =
+                new ServerVersion("etcd", "3.4", 3, new EtcdVersions(servers, settings.tls()));
         this.lookup =
                 settings.records() == null
                         ? null
                         : new ServiceLookup(settings.records(), servers, time);
+    }
+
+    ServerVersion version() {
+        return version;
     }
 
     /// Whether a call that may have been applied can be retried.

@@ -21,25 +21,33 @@ final class Calls {
         if (!connection.getState().isConnected()) {
             return Answer.unsent();
         }
+        return awaited(send(connection, operations), by);
+    }
+
+    private static CompletableFuture<Answer> send(ZooKeeper connection, List<Op> operations) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         connection.multi(
                 operations,
                 (code, _, _, results) -> answer.complete(Answer.of(code, results)),
                 null);
-        return awaited(answer, by);
+        return answer;
     }
 
     /// Reads a state that includes all earlier writes, whichever server accepted them.
-    static Answer read(ZooKeeper connection, String base, List<Op> reads, Deadline by)
+    ///
+    /// @param inOneRequest needs ZooKeeper 3.6; an older server closes the connection
+    static Answer read(
+            ZooKeeper connection, String base, List<Op> reads, boolean inOneRequest, Deadline by)
             throws InterruptedException {
         if (!connection.getState().isConnected()) {
             return Answer.unsent();
         }
         CompletableFuture<Answer> synced = new CompletableFuture<>();
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
         connection.sync(base, (code, _, _) -> synced.complete(Answer.of(code, null)), null);
-        connection.multi(
-                reads, (code, _, _, results) -> answer.complete(Answer.of(code, results)), null);
+        CompletableFuture<Answer> answer =
+                inOneRequest
+                        ? send(connection, reads)
+                        : SeparateReads.send(connection, base, reads, by);
         Answer first = awaited(synced, by);
         return first.code() == Code.OK ? awaited(answer, by) : first;
     }

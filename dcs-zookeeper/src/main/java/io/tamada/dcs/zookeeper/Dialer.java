@@ -1,5 +1,6 @@
 package io.tamada.dcs.zookeeper;
 
+import io.tamada.dcs.ServerVersion;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.client.ZKClientConfig;
@@ -31,14 +34,34 @@ final class Dialer {
     private final List<ZooKeeperSettings.Auth> auths;
     private final @Nullable TlsConnector tls;
     private final ZKClientConfig config;
+    private final ServerVersion version;
     private final AtomicReference<@Nullable InetSocketAddress> lastGood = new AtomicReference<>();
 
     Dialer(Supplier<List<InetSocketAddress>> servers, ZooKeeperSettings settings) {
         this.servers = servers;
         this.auths = settings.auths();
         TlsFiles files = settings.tls();
-        this.tls = files == null ? null : new TlsConnector(files.context());
+        SSLContext context = files == null ? null : files.context();
+        this.tls = context == null ? null : new TlsConnector(context);
+        this.version =
+                new ServerVersion(
+                        "ZooKeeper",
+                        "3.4",
+                        0,
+                        new ZooKeeperVersions(
+                                servers,
+                                context == null
+                                        ? SocketFactory.getDefault()
+                                        : context.getSocketFactory()));
         this.config = ZooKeeperSettings.clientConfig(tls);
+    }
+
+    ServerVersion version() {
+        return version;
+    }
+
+    boolean readsInOneRequest() {
+        return version.isAtLeast("3.6");
     }
 
     /// Why there is no connection: a TLS failure if there was one, or else the given problem.

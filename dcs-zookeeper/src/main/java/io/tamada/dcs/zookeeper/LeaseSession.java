@@ -108,7 +108,7 @@ final class LeaseSession {
                     Answer agreed = fresh.multi(List.of(Op.check(check, -1)), by);
                     Answer answer =
                             isSettled(agreed) && !reads.isEmpty()
-                                    ? fresh.read(check, reads, by)
+                                    ? fresh.read(check, reads, false, by)
                                     : agreed;
                     if (!isOver(answer) || by.hasPassed()) {
                         if (isSettled(agreed) && !answer.isUnknown()) {
@@ -166,7 +166,7 @@ final class LeaseSession {
 
     /// Reads a state that includes all earlier writes.
     Outcome read(String base, List<Op> reads, Deadline by) throws InterruptedException {
-        return asked(open -> open.read(base, reads, by), true, by);
+        return asked(open -> open.read(base, reads, dialer.readsInOneRequest(), by), true, by);
     }
 
     private Outcome asked(Call call, boolean repeatable, Deadline by) throws InterruptedException {

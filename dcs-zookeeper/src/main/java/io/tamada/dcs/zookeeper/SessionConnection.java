@@ -57,10 +57,11 @@ final class SessionConnection {
         }
     }
 
-    Answer read(String base, List<Op> reads, Deadline by) throws InterruptedException {
+    Answer read(String base, List<Op> reads, boolean inOneRequest, Deadline by)
+            throws InterruptedException {
         users.incrementAndGet();
         try {
-            return Calls.read(handle, base, reads, by);
+            return Calls.read(handle, base, reads, inOneRequest, by);
         } finally {
             leave();
         }

@@ -1,6 +1,7 @@
 package io.tamada.dcs.zookeeper;
 
 import io.tamada.ha.model.HaTimings;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +30,7 @@ final class SharedConnection implements AutoCloseable {
 
     private final Dialer dialer;
     private final CuratorFramework curator;
-    private final Runnable whenLost;
+    private final ChangeHints hints;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
@@ -51,10 +52,10 @@ final class SharedConnection implements AutoCloseable {
     }
 
     /// @param timeout the session timeout
-    /// @param whenLost called when the connection is lost or abandoned
-    SharedConnection(Dialer dialer, EnsembleProvider servers, Duration timeout, Runnable whenLost) {
+    /// @param hints is told when the connection is made, lost or abandoned
+    SharedConnection(Dialer dialer, EnsembleProvider servers, Duration timeout, ChangeHints hints) {
         this.dialer = dialer;
-        this.whenLost = whenLost;
+        this.hints = hints;
         int millis = (int) timeout.toMillis();
         this.curator =
                 CuratorFrameworkFactory.builder()
@@ -105,14 +106,15 @@ final class SharedConnection implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        if (!connected) {
-            whenLost.run();
+        if (connected) {
+            hints.connected(self[0]);
+        } else {
+            hints.connectionChanged();
         }
     }
 
-    /// For recipes. Reads and writes do not use it, because it repeats them without a deadline.
-    CuratorFramework curator() {
-        return curator;
+    List<Problem> problems() {
+        return dialer.version().problems();
     }
 
     /// Waits for the current connection.
@@ -145,7 +147,17 @@ final class SharedConnection implements AutoCloseable {
     /// Reads a state that includes all earlier writes. Retries if the connection is lost.
     Answer read(String base, List<Op> reads, Deadline by) throws InterruptedException {
         while (true) {
-            Answer answer = asked(connection -> Calls.read(connection, base, reads, by), by);
+            Answer answer =
+                    asked(
+                            connection ->
+                                    Calls.read(
+                                            connection,
+                                            base,
+                                            reads,
+                                            dialer.readsInOneRequest(),
+                                            by),
+                            by);
+            dialer.version().record(answer.results() != null, by.source());
             if (answer.code() != Code.CONNECTIONLOSS || by.hasPassed() || closed) {
                 return answer;
             }
@@ -198,7 +210,7 @@ final class SharedConnection implements AutoCloseable {
     }
 
     private void renew() {
-        whenLost.run();
+        hints.connectionChanged();
         try {
             curator.getZookeeperClient().reset();
         } catch (Exception e) {

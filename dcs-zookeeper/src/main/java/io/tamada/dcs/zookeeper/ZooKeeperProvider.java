@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
 
-/// The DCS provider for ZooKeeper, configured by the `zookeeper` section. It requires ZooKeeper 3.6
+/// The DCS provider for ZooKeeper, configured by the `zookeeper` section. It requires ZooKeeper 3.4
 /// or later.
 public final class ZooKeeperProvider implements DcsProvider {
 

@@ -11,6 +11,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.curator.ensemble.EnsembleProvider;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
@@ -48,7 +49,7 @@ final class ZooKeeperStore implements KeyValueStore {
             TimeSource time) {
         this.layout = layout;
         this.hints = new ChangeHints(layout.paths());
-        this.work = new SharedConnection(dialer, servers, timeout, hints::connectionChanged);
+        this.work = new SharedConnection(dialer, servers, timeout, hints);
         this.sessions = new LeaseSessions(dialer, time);
         this.snapshot = new Snapshot(layout, work);
         this.plain = new PlainKeys(layout, work);
@@ -67,7 +68,7 @@ final class ZooKeeperStore implements KeyValueStore {
 
     @Override
     public List<Problem> problems() {
-        return snapshot.problems();
+        return Stream.concat(snapshot.problems().stream(), work.problems().stream()).toList();
     }
 
     @Override
@@ -166,7 +167,7 @@ final class ZooKeeperStore implements KeyValueStore {
 
     @Override
     public Subscription watch(WakeUps wakeUps) {
-        return hints.add(wakeUps, work.curator());
+        return hints.add(wakeUps);
     }
 
     /// Reconnects after the ensemble's server list has changed, to leave removed servers.

@@ -79,13 +79,11 @@ public final class EtcdServer extends ServerProcess {
         return this;
     }
 
-    /// etcd 3.6 does not start with `--enable-v2`.
-    private static boolean hasVersion2(String etcd) throws IOException {
+    private static String version(String etcd) throws IOException {
         Process process = new ProcessBuilder(etcd, "--version").redirectErrorStream(true).start();
         try {
             Eventually.await("etcd prints its version", () -> !process.isAlive());
-            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                    .matches("(?s).*etcd Version: 3\\.[0-5]\\..*");
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         } finally {
             process.destroyForcibly();
         }
@@ -104,9 +102,13 @@ public final class EtcdServer extends ServerProcess {
                                 "--advertise-client-urls=" + clientUrl(),
                                 "--listen-peer-urls=" + peerUrl(),
                                 "--initial-advertise-peer-urls=" + peerUrl(),
-                                "--initial-cluster=" + cluster,
-                                "--unsafe-no-fsync"));
-        if (hasVersion2(etcd)) {
+                                "--initial-cluster=" + cluster));
+        // etcd does not start with a flag that it does not know.
+        String version = version(etcd);
+        if (!version.contains("etcd Version: 3.3.")) {
+            command.add("--unsafe-no-fsync");
+        }
+        if (version.matches("(?s).*etcd Version: 3\\.[0-5]\\..*")) {
             command.add("--enable-v2=true");
         }
         command.addAll(more);

@@ -1,0 +1,45 @@
+package io.tamada.dcs.etcd;
+
+import io.tamada.dcs.HttpLine;
+import io.tamada.dcs.ServerVersion;
+import io.tamada.dcs.tls.PemTls;
+import io.tamada.ha.time.Deadline;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Asks the servers for their versions over HTTP, which those without gRPC understand too.
+record EtcdVersions(Servers servers, @Nullable PemTls tls) implements ServerVersion.Query {
+    /// etcd 2.0 responds in plain text.
+    private static final Pattern VERSION =
+            Pattern.compile("(?:\"etcdserver\": ?\"|^etcd v?)([0-9.]{3,12})");
+
+    @Override
+    public List<String> versions(Deadline by) throws InterruptedException {
+        List<String> found = new ArrayList<>();
+        Duration each = Duration.ofSeconds(2);
+        try (HttpLine http = new HttpLine(tls == null ? null : tls.renewingContext(), each)) {
+            for (Endpoint server : servers.inOrder()) {
+                URI uri =
+                        URI.create(
+                                (tls == null ? "http://" : "https://")
+                                        + server.dialed(by)
+                                        + "/version");
+                if (http.listen(HttpRequest.newBuilder(uri), by.within(each))
+                        instanceof HttpLine.Reply.Answered(var response)) {
+                    VERSION.matcher(response.body())
+                            .results()
+                            .forEach(version -> found.add(version.group(1)));
+                }
+            }
+        } catch (IllegalArgumentException | UncheckedIOException _) {
+            // The calls report a wrong name or certificate.
+        }
+        return found;
+    }
+}

@@ -1,0 +1,46 @@
+package io.tamada.dcs.zookeeper;
+
+import io.tamada.dcs.ServerVersion;
+import io.tamada.ha.time.Deadline;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import javax.net.SocketFactory;
+
+/// Asks the servers for their versions with `srvr`, the one command that is enabled by default.
+record ZooKeeperVersions(Supplier<List<InetSocketAddress>> servers, SocketFactory sockets)
+        implements ServerVersion.Query {
+    private static final Pattern VERSION = Pattern.compile("Zookeeper version: ([0-9.]+)");
+    private static final int TIMEOUT_MILLIS = 1000;
+
+    @Override
+    public List<String> versions(Deadline by) {
+        List<String> found = new ArrayList<>();
+        for (InetSocketAddress server : servers.get()) {
+            if (by.hasPassed()) {
+                break;
+            }
+            try (Socket socket = sockets.createSocket()) {
+                socket.connect(
+                        new InetSocketAddress(server.getHostString(), server.getPort()),
+                        TIMEOUT_MILLIS);
+                socket.setSoTimeout(TIMEOUT_MILLIS);
+                socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+                VERSION.matcher(
+                                new String(
+                                        socket.getInputStream().readNBytes(32),
+                                        StandardCharsets.US_ASCII))
+                        .results()
+                        .forEach(version -> found.add(version.group(1)));
+            } catch (IOException _) {
+                // The calls report a server that is unreachable.
+            }
+        }
+        return found;
+    }
+}
