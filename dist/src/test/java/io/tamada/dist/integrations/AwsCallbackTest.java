@@ -2,14 +2,18 @@ package io.tamada.dist.integrations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dist.Programs;
 import io.tamada.dist.integrations.HttpDouble.Request;
+import io.tamada.harness.Shell;
 import io.tamada.harness.Shell.Result;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -115,5 +119,36 @@ class AwsCallbackTest {
 
         assertThat(ended.code()).isEqualTo(1);
         assertThat(ended.both()).startsWith("Usage: tamada-aws");
+    }
+
+    @Tag("full")
+    @Test
+    void motoAcceptsTheSignedCallsOfTheDocumentedPolicy() throws Exception {
+        Result signed = onMoto("");
+        assertThat(signed.out().lines())
+                .as(signed.both())
+                .containsExactlyInAnyOrder(
+                        "instance Role=primary",
+                        "volume Role=primary",
+                        "volume Name=spilo_my cluster",
+                        "volume Instance=OWN");
+
+        Result forged = onMoto("wrong");
+        assertThat(forged.out()).isEmpty();
+        assertThat(forged.both()).contains("failed to tag");
+    }
+
+    private static Result onMoto(String secretSuffix) throws Exception {
+        return new Shell(Path.of("").toAbsolutePath(), Map.of())
+                .attempt(
+                        "",
+                        Programs.privateNetwork(),
+                        Programs.unpacked("moto", "env/bin/python"),
+                        "src/test/resources/aws/on-moto.py",
+                        secretSuffix,
+                        Integrations.DIRECTORY.resolve("tamada-aws"),
+                        "on_role_change",
+                        "primary",
+                        "my cluster");
     }
 }

@@ -60,20 +60,91 @@ class WalGTest {
                 .run(programs.resolve(program), List.of(arguments));
     }
 
+    /// Like WAL-G, it refuses a directory that is not empty, and fails to give details if a backup
+    /// lacks its metadata.
+    ///
     /// @param backups what it lists; nothing: it fails
     private void walG(String backups) throws IOException {
-        Path program = folder.resolve("wal-g");
-        Files.writeString(
-                program,
+        Files.writeString(folder.resolve("list"), backups);
+        program(
+                "wal-g",
                 """
-                #!/bin/sh
                 case $1 in
-                    backup-list) [ -n '%s' ] && echo '%s' ;;
-                    backup-fetch) mkdir -p "$2" && echo "$3 with $WALG_PREFIX" >"$2/restored" && ln -s /nowhere "$2/pg_wal" ;;
+                    backup-list) [ "$2" != --detail -o ! -e no-metadata ] && grep . list ;;
+                    backup-fetch)
+                        mkdir -p "$2" && [ -z "$(ls -A "$2")" ] || exit 1
+                        echo "$3 with $WALG_PREFIX" >"$2/restored" && ln -s /nowhere "$2/pg_wal" && ! rm breaks 2>/dev/null ;;
                 esac
-                """
-                        .formatted(backups, backups));
+                """);
+    }
+
+    private void program(String name, String script) throws IOException {
+        Path program =
+                Files.writeString(
+                        folder.resolve(name), "#!/bin/sh\ncd '" + folder + "'\n" + script);
         assertThat(program.toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
+    void anInterruptedFetchADeltaALongListAndMissingMetadataAreNoObstacles() throws Exception {
+        String entry =
+                "{'backup_name': 'base_%s', 'time': '2026-0%d-01T00:00:00Z', 'wal_file_name': '000000010000000000000001'%s}"
+                        .replace('\'', '"');
+        String full = entry.formatted("it's", 1, ", \"uncompressed_size\": 1000000000000");
+        walG(
+                "["
+                        + (full + ",").repeat(2000)
+                        + entry.formatted("2_D_1", 2, ", \"uncompressed_size\": 1")
+                        + "]");
+        Files.createFile(folder.resolve("breaks"));
+        assertThat(restore("replica", "--connstring=" + connection, "--retries=1").code()).isZero();
+
+        assertThat(restore("replica").code()).as("files that were there before").isEqualTo(1);
+        assertThat(folder.resolve("replica/restored")).exists();
+
+        walG("[" + entry.formatted("1", 1, "") + "]");
+        Files.createFile(folder.resolve("no-metadata"));
+        assertThat(restore("other", "--connstring=" + connection, "--threshold_megabytes=1").code())
+                .isEqualTo(2);
+        assertThat(restore("other", "--connstring=" + connection).code()).isZero();
+    }
+
+    /// WAL-E lists in Python's `excel-tab` format, and takes its options before the command.
+    @Test
+    void patronisCommandUsesWalEWhereThatIsInstalled() throws Exception {
+        walG(backup("16777216", 1L << 40));
+        Files.writeString(
+                folder.resolve("table"),
+                """
+                name last_modified expanded_size_bytes wal_segment_backup_start wal_segment_offset_backup_start wal_segment_backup_stop wal_segment_offset_backup_stop\r
+                base_1 2026-01-01T00:00:00.000Z 1000000000 000000010000000000000001 00000040 000000010000000000000001 00000240\r
+                """
+                        .replace(' ', '\t'));
+        program(
+                "wal-e",
+                """
+                case $* in
+                    '--aws-instance-profile backup-list --detail LATEST') cat table ;;
+                    '--aws-instance-profile backup-fetch '*' LATEST') mkdir "$3" && touch "$3/by-wal-e" ;;
+                    *) exit 2 ;;
+                esac
+                """);
+        for (int iam = 0; iam < 2; iam++) {
+            Result result =
+                    Integrations.script(
+                            Map.of("PATH", environmentPath),
+                            "../compat/patroni_wale_restore",
+                            "--datadir=" + folder.resolve("replica" + iam),
+                            "--connstring=" + connection,
+                            "--retries=0",
+                            "--use_iam=" + iam);
+            assertThat(result.code()).as(result.both()).isZero();
+        }
+        assertThat(folder.resolve("replica1/by-wal-e")).exists();
+        assertThat(folder.resolve("replica1/pg_wal")).isDirectory();
+        assertThat(folder.resolve("replica0/restored"))
+                .as("WAL-G follows a WAL-E that fails")
+                .exists();
     }
 
     private static String backup(String start, long size) {
