@@ -35,6 +35,11 @@ list_partners() {
 
 switch_over() { block getting-started '5. Test a switchover' | run "${members[0]}"; }
 
+measure_switchover() {
+    step switch_over
+    switchover_gap=$gap
+}
+
 # each COMMAND: for every member, the leader last.
 each() {
     local host
@@ -192,6 +197,8 @@ retire_host() {
 reboot_host() {
     on "$1" systemctl --no-block reboot
     wait "${supervisors[$1]}" || true
+    # The others must manage without it, and a real host would not boot on their CPUs.
+    writes_go_on
     boot "$1"
     eventually is_healthy
     address_follows
@@ -241,13 +248,14 @@ uninstall() {
 
 # Needs a healthy cluster under the writer, and the scenario's `prepare_host HOST`.
 live_through_the_year() {
-    step switch_over
-    switchover_gap=$gap
+    measure_switchover
     planned make_mistakes
     planned add_watchdog
     planned add_virtual_address
     planned turn_on_tls
     planned add_backups
+    # PostgreSQL now completes and archives its last WAL segment when it stops.
+    measure_switchover
     planned rotate_secrets
     planned add_host
     planned retire_host

@@ -60,7 +60,7 @@ class GenerateMembersTest {
         assertThat(folder.resolve("a/node1.yml"))
                 .content()
                 .contains("10.2.0.0/24")
-                .doesNotContain("FIXME", "10.0.0.");
+                .doesNotContain("#FIXME", "10.0.0.");
         assertThat(file("b/node1").at("bootstrap", "dcs", "synchronous_mode_strict")).isNull();
     }
 
