@@ -17,6 +17,8 @@ module io.tamada.pg {
             io.tamada.node;
     exports io.tamada.pg.login to
             io.tamada.node;
+    exports io.tamada.pg.settings to
+            io.tamada.node;
     exports io.tamada.pg.upgrade to
             io.tamada.node;
     // The simulator runs their pure verdicts.

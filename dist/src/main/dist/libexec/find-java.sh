@@ -17,10 +17,10 @@ java_major() {
 }
 
 # find_java PROGRAM: sets `java_home` to the first Java 25 or later that has bin/PROGRAM. Searches JAVA_HOME, the bundled runtime,
-# /usr/lib/jvm and the PATH, in that order.
+# the system's JVM directory and the PATH, in that order.
 find_java() {
     on_path=$(command -v "$1" 2>/dev/null) && on_path=$(readlink -f "$on_path") && on_path=${on_path%/bin/"$1"}
-    for java_home in "${JAVA_HOME:-}" "${tamada_home:-}/runtime" /usr/lib/jvm/* "$on_path"; do
+    for java_home in "${JAVA_HOME:-}" "${tamada_home:-}/runtime" /usr/lib/jvm/* /Library/Java/JavaVirtualMachines/*/Contents/Home "$on_path"; do
         if [ -n "$java_home" ] && [ -x "$java_home/bin/$1" ] && java_major "$java_home" && [ "$major" -ge 25 ]; then
             return 0
         fi

@@ -110,13 +110,13 @@ public final class AgentMain {
         };
     }
 
-    /// The agent finds and fences the server's processes through `/proc` and Linux system calls.
+    /// The agent needs POSIX signals and file modes.
     boolean refusesSystem(String system) {
-        if (system.equals("Linux")) {
+        if (!system.startsWith("Windows")) {
             return false;
         }
         err.println(
-                "tamada: the agent runs only on Linux, and this is "
+                "tamada: the agent runs only on Linux, and for development on macOS, and this is "
                         + system
                         + "; use a Linux container or virtual machine");
         return true;

@@ -270,9 +270,10 @@ class AgentMainTest {
     void anotherOperatingSystemIsRefusedInOneLine() {
         AgentMain main = new AgentMain(print(out), print(err), Map.of());
         assertThat(main.refusesSystem("Linux")).isFalse();
-        assertThat(main.refusesSystem("Mac OS X")).isTrue();
+        assertThat(main.refusesSystem("Mac OS X")).isFalse();
+        assertThat(main.refusesSystem("Windows 11")).isTrue();
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .hasLineCount(1)
-                .contains("only on Linux", "Mac OS X");
+                .contains("only on Linux", "Windows 11");
     }
 }

@@ -46,6 +46,9 @@ class SpiloTest {
                             --connstring=*) from=${option#*=} ;;
                         esac
                     done
+                    mkdir -p "$to.wal"
+                    pg_receivewal --no-loop --directory="$to.wal" --dbname="$from" &
+                    (while [ -e "$to.wal" ] && [ ! -e "$to/postmaster.pid" ]; do sleep 0.2; done; kill $!) &
                     pg_basebackup --checkpoint=fast --pgdata="$to" --dbname="$from"
                     """);
 

@@ -11,10 +11,10 @@ import io.tamada.node.pooler.PoolerSettings;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.OwnUser;
 import io.tamada.pg.process.ServerIdentity;
 import io.tamada.pg.process.ServerRecord;
 import io.tamada.rest.RestSettings;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,17 +84,10 @@ final class Preflight {
 
     /// Returns an error message if this user cannot run PostgreSQL.
     static Optional<String> wrongUser() {
-        try {
-            boolean root =
-                    Integer.valueOf(0)
-                            .equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
-            return root
-                    ? Optional.of(
-                            "PostgreSQL cannot run as root; start the agent as the user that owns the data directory, for example: setpriv --reuid=postgres --regid=postgres --init-groups tamada CONFIG.yml")
-                    : Optional.empty();
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return OwnUser.isRoot()
+                ? Optional.of(
+                        "PostgreSQL cannot run as root; start the agent as the user that owns the data directory, for example: setpriv --reuid=postgres --regid=postgres --init-groups tamada CONFIG.yml")
+                : Optional.empty();
     }
 
     /// Lets each component validate its section, which finds errors that involve several values.

@@ -1,5 +1,6 @@
 package io.tamada.node;
 
+import io.tamada.pg.process.OsProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -18,7 +19,10 @@ record RunningPostmaster(long pid, int port) {
         try {
             List<String> lines = Files.readAllLines(dataDir.resolve("postmaster.pid"));
             long pid = Long.parseLong(lines.getFirst().strip());
-            boolean ours = Files.isSameFile(Path.of("/proc/" + pid + "/cwd"), dataDir);
+            boolean ours =
+                    OsProcess.HAS_PROC
+                            ? Files.isSameFile(Path.of("/proc/" + pid + "/cwd"), dataDir)
+                            : OsProcess.of(pid) != null;
             int port = lines.size() > 3 ? Integer.parseInt(lines.get(3).strip()) : 0;
             return ours ? Optional.of(new RunningPostmaster(pid, port)) : Optional.empty();
         } catch (IOException | NumberFormatException | java.util.NoSuchElementException e) {

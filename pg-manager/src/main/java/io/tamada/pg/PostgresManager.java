@@ -6,6 +6,7 @@ import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
@@ -79,6 +80,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -105,8 +107,8 @@ public final class PostgresManager implements PostgresControl {
     private final Changes changes = new Changes();
     private final Background background;
     private final StandbyWatch standbys;
-    private final Callbacks callbacks = new Callbacks(runner);
-    private final RoleCallbacks roles = new RoleCallbacks(callbacks, memory);
+    private final Callbacks scripts = new Callbacks(runner);
+    private final RoleCallbacks callbacks = new RoleCallbacks(this::runCallback);
     private final StorageProbe storage;
     private final MissingWalDetector walDetector;
     private final ServerStateProbe look;
@@ -344,7 +346,11 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public LocalPostgres look(Deadline by) throws InterruptedException {
         PostgresInstance now = instance;
+        Consumer<LocalPostgres> probed = callbacks.probeBegins();
         LocalPostgres seen = target.checked(now, look.look(now, by));
+        if (!memory.creation.isBootstrapping()) {
+            probed.accept(seen);
+        }
         if (seen instanceof LocalPostgres.Primary
                 || (seen instanceof LocalPostgres.Standby s && s.isStreaming())) {
             memory.taskProblems.backInService();
@@ -446,7 +452,11 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public void announceRole(boolean leads) {
-        roles.announce(instance.settings, leads);
+        callbacks.announce(leads, memory.run.state(), memory.role.current());
+    }
+
+    private void runCallback(Callbacks.Event event, MemberRole role) {
+        scripts.call(instance.settings, event, role);
     }
 
     @Override
@@ -489,7 +499,7 @@ public final class PostgresManager implements PostgresControl {
                         delivery.problems(),
                         archive.problems(),
                         configuration.problems(),
-                        callbacks.problems(instance.settings))
+                        scripts.problems(instance.settings))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -592,6 +602,7 @@ public final class PostgresManager implements PostgresControl {
     public TaskResult run(PostgresTask task, TaskProgress progress) {
         PostgresInstance now = instance;
         health.taskBegins(task);
+        callbacks.taskBegins();
         try {
             configuration.join(now);
             if (!(task instanceof PostgresTask.Stop)) {
@@ -613,6 +624,7 @@ public final class PostgresManager implements PostgresControl {
             LOG.log(System.Logger.Level.ERROR, "Task failed: " + task.title(), e);
             return new TaskResult.Failed(task.title() + " failed: " + Errors.text(e), true);
         } finally {
+            callbacks.taskEnds();
             health.taskEnds();
         }
     }
@@ -640,10 +652,10 @@ public final class PostgresManager implements PostgresControl {
                         ? "Fenced PostgreSQL: no server process is running"
                         : "Could not confirm that PostgreSQL is fenced: server processes may "
                                 + "still be running");
-        if (running != null && memory.callbacks.role() != null) {
+        if (running != null && callbacks.knowServer()) {
             // The callback must remove client routing to this host, especially if a process
             // survived.
-            callbacks.call(now.settings, Callbacks.Event.ON_STOP, memory.role.current());
+            callbacks.stopped(memory.role.current());
             memory.role.stopped();
         }
         return certain;

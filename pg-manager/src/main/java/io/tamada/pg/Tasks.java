@@ -4,7 +4,6 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
@@ -21,10 +20,10 @@ import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;
 import io.tamada.pg.rewind.CrashRecovery;
 import io.tamada.pg.rewind.Rewind;
-import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RoleCallbacks;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Binaries;
@@ -50,7 +49,7 @@ final class Tasks {
 
     private final ServerRuntimeState memory;
     private final Configuration configuration;
-    private final Callbacks callbacks;
+    private final RoleCallbacks callbacks;
     private final ServerStart start;
     private final ServerStop stop;
     private final Promotion promotion;
@@ -67,7 +66,7 @@ final class Tasks {
             ServerRuntimeState memory,
             Configuration configuration,
             Changes changes,
-            Callbacks callbacks,
+            RoleCallbacks callbacks,
             SlotProof slotProof,
             Delivery delivery,
             TargetTimeline target) {
@@ -81,7 +80,7 @@ final class Tasks {
         stop = new ServerStop(time, memory, changes, callbacks);
         promotion = new Promotion(background, memory, configuration, changes, target);
         bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);
-        cloning = new Cloning(memory);
+        cloning = new Cloning(memory, callbacks);
         rewind = new Rewind(memory, stop, delivery);
         logicalSlots = new LogicalSlotCopy();
         this.slotProof = slotProof;
@@ -90,7 +89,7 @@ final class Tasks {
     TaskResult run(PostgresInstance instance, PostgresTask task, TaskProgress progress)
             throws InterruptedException {
         long fence = memory.fences.count();
-        var _ = memory.callbacks.takeDeferred();
+
         if (!(task instanceof PostgresTask.Stop || task instanceof PostgresTask.Reinitialize)) {
             var _ = instance.postmaster.search();
             String fault = instance.postmaster.fault();
@@ -125,7 +124,7 @@ final class Tasks {
                 ServerStop.How how = ServerStop.How.of(order);
                 TaskResult stopped = stop.halt(instance, how, progress);
                 if (stopped.succeeded()) {
-                    memory.callbacks.stopped();
+                    callbacks.steppedDown();
                 }
                 if (stopped.succeeded() && how.remainder() == ServerStop.Remainder.AGENT) {
                     delivery.handedOver();
@@ -223,37 +222,25 @@ final class Tasks {
             throws InterruptedException {
         progress.state(PostgresState.STARTING);
         TaskResult result = start.start(instance, mode, timeout, fence);
-        // A member that restarts in another role gets on_role_change instead of on_start.
-        MemberRole previous = memory.callbacks.role();
-        boolean wasOther =
-                previous != null
-                        && previous != MemberRole.UNINITIALIZED
-                        && !Callbacks.isSameRole(previous, memory.role.current());
-        return started(
-                instance,
-                result,
-                wasOther ? Callbacks.Event.ON_ROLE_CHANGE : Callbacks.Event.ON_START,
-                PostgresState.START_FAILED,
-                progress);
+        return started(instance, result, false, progress);
     }
 
     /// Runs the steps that follow a start, or defers them until the start completes.
     private TaskResult started(
-            PostgresInstance instance,
-            TaskResult result,
-            Callbacks.Event event,
-            PostgresState whenFailed,
-            TaskProgress progress)
+            PostgresInstance instance, TaskResult result, boolean restart, TaskProgress progress)
             throws InterruptedException {
         switch (result) {
             case TaskResult.Succeeded _ -> {
                 progress.state(PostgresState.RUNNING);
                 configuration.started(instance);
                 settle(instance);
-                runCallback(instance, event);
+                callbacks.starting(restart);
+                boolean _ = callbacks.ready(memory.role.current());
             }
-            case TaskResult.StillStarting _ -> memory.callbacks.defer(event);
-            case TaskResult.Failed _ -> progress.state(whenFailed);
+            case TaskResult.StillStarting _ -> callbacks.starting(restart);
+            case TaskResult.Failed _ ->
+                    progress.state(
+                            restart ? PostgresState.RESTART_FAILED : PostgresState.START_FAILED);
             case TaskResult.Cancelled _ -> {}
         }
         return result;
@@ -266,24 +253,16 @@ final class Tasks {
         }
     }
 
-    private void runCallback(PostgresInstance instance, Callbacks.Event event) {
-        MemberRole role = memory.role.current();
-        memory.callbacks.reported(role);
-        callbacks.call(instance.settings, event, role);
-    }
-
     /// Called when a probe finds the server accepting connections. Runs the deferred steps.
     void seenReady(PostgresInstance instance) {
-        Callbacks.Event event = memory.callbacks.takeDeferred();
-        if (event != null) {
-            runCallback(instance, event);
-        } else if (!memory.files.areOutdated() || memory.creation.isBootstrapping()) {
+        boolean started = callbacks.ready(memory.role.current());
+        if (!started && (!memory.files.areOutdated() || memory.creation.isBootstrapping())) {
             return;
         }
         // The probing thread must not wait for disk I/O.
-        if (event != null || !settling.isRunning()) {
+        if (started || !settling.isRunning()) {
             settling.request(() -> {
-                if (event != null) {
+                if (started) {
                     configuration.started(instance);
                 }
                 settle(instance);
@@ -357,12 +336,7 @@ final class Tasks {
             configuration.retryFallback();
         }
         TaskResult result =
-                started(
-                        instance,
-                        start.start(instance, mode, timeout, fence),
-                        Callbacks.Event.ON_RESTART,
-                        PostgresState.RESTART_FAILED,
-                        progress);
+                started(instance, start.start(instance, mode, timeout, fence), true, progress);
         String fallback =
                 upstream == null && result.succeeded() ? configuration.fallbackReason() : null;
         return fallback == null

@@ -14,6 +14,8 @@ import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.process.Command;
+import io.tamada.pg.server.PostgresInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -292,5 +294,36 @@ class ServerEventsTest extends ServerFixture {
                                         null,
                                         PostgresTask.Stop.Reason.SHUTDOWN)));
         ahead.succeed(new PostgresTask.StartStandby(one.upstream(), false, TestServer.PATIENCE));
+    }
+
+    @Test
+    void aPrimaryThatWasRestartedByHandIsAnnouncedAgain() throws Exception {
+        Path log = folder.resolve("callbacks");
+        TestServer one = server("one", callbacksInto(log));
+        one.bootstrap();
+        TestServer.awaitTrue("on_start", () -> lines(log).contains("on_start primary test"));
+        byHand(one, "stop");
+        one.await("the stop", s -> s instanceof LocalPostgres.Stopped);
+        one.manager.announceRole(false);
+        TestServer.awaitTrue("the loss", () -> lines(log).contains("on_role_change demoted test"));
+
+        byHand(one, "start");
+        one.await("the start", s -> s instanceof LocalPostgres.Primary);
+        one.manager.announceRole(true);
+
+        TestServer.awaitTrue("the gain", () -> lines(log).contains("on_role_change primary test"));
+    }
+
+    private void byHand(TestServer server, String action) throws Exception {
+        PostgresInstance instance = server.site();
+        Command command =
+                Command.of(
+                        instance.binaries.path("pg_ctl"),
+                        "-D",
+                        server.data().toString(),
+                        "-l",
+                        folder.resolve("by-hand.log").toString(),
+                        action);
+        assertThat(instance.runner.run(command, TestServer.PATIENCE).succeeded()).isTrue();
     }
 }

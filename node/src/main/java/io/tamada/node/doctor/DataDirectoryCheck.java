@@ -8,6 +8,7 @@ import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.process.OwnUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -90,7 +91,7 @@ final class DataDirectoryCheck implements Check {
                                 "chmod 0700 " + data + " (or 0750)"));
             }
             Object owner = Files.getAttribute(data, "unix:uid");
-            Object self = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+            Object self = OwnUser.id();
             if (!owner.equals(self)) {
                 found.add(
                         Diagnosis.problem(

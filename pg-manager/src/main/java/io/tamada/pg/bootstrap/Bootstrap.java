@@ -11,8 +11,8 @@ import io.tamada.pg.config.Configuration;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
-import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RoleCallbacks;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.TemporaryLogin;
 import io.tamada.pg.server.ToolLogin;
@@ -42,14 +42,14 @@ public final class Bootstrap {
     private final ServerStart start;
     private final ServerStop stop;
     private final Configuration configuration;
-    private final Callbacks callbacks;
+    private final RoleCallbacks callbacks;
 
     public Bootstrap(
             ServerRuntimeState memory,
             ServerStart start,
             ServerStop stop,
             Configuration configuration,
-            Callbacks callbacks) {
+            RoleCallbacks callbacks) {
         this.memory = memory;
         this.start = start;
         this.stop = stop;
@@ -219,7 +219,10 @@ public final class Bootstrap {
         method.arguments().forEach((name, value) -> argv.add("--" + name + "=" + value));
         CommandResult result =
                 replacement.runMethod(
-                        Command.of(argv).onErrorLine(progress::detail), method.mountsData());
+                        Command.of(argv)
+                                .ofUser("bootstrap." + method.name())
+                                .onErrorLine(progress::detail),
+                        method.mountsData());
         if (!result.succeeded()) {
             progress.state(PostgresState.CUSTOM_BOOTSTRAP_FAILED);
             return result.problem("bootstrap method " + method.name());
@@ -260,12 +263,12 @@ public final class Bootstrap {
             return new TaskResult.Failed("could not run post_bootstrap: " + e, true);
         }
         memory.creation.bootstrapEnds();
-        memory.callbacks.reported(MemberRole.PRIMARY);
+
         memory.role.assume(MemberRole.PRIMARY);
         Configuration.saveBackups(instance);
         configuration.started(instance);
         configuration.becomeOrdinary(instance);
-        callbacks.call(instance.settings, Callbacks.Event.ON_START, MemberRole.PRIMARY);
+        callbacks.started(MemberRole.PRIMARY);
         return TaskResult.success();
     }
 
@@ -303,6 +306,7 @@ public final class Bootstrap {
             CommandResult result =
                     instance.runner.run(
                             Command.of(argv)
+                                    .ofUser("bootstrap.post_bootstrap")
                                     .with(login.environment())
                                     .with(
                                             "PGOPTIONS",

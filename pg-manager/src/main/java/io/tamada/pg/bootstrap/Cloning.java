@@ -10,6 +10,7 @@ import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.rewind.LostTransactionReport;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RoleCallbacks;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.ToolLogin;
 import io.tamada.pg.settings.ProgramOptions;
@@ -35,9 +36,11 @@ public final class Cloning {
     private static final String NO_SOURCE = "basebackup needs a running source";
 
     private final ServerRuntimeState memory;
+    private final RoleCallbacks callbacks;
     private final BaseBackup baseBackup = new BaseBackup();
 
-    public Cloning(ServerRuntimeState memory) {
+    public Cloning(ServerRuntimeState memory, RoleCallbacks callbacks) {
+        this.callbacks = callbacks;
         this.memory = memory;
     }
 
@@ -139,7 +142,7 @@ public final class Cloning {
         }
         memory.creation.fillBegins();
         memory.run.forgetUp();
-        memory.callbacks.dataRemoved();
+        callbacks.dataRemoved();
         progress.state(PostgresState.CREATING_REPLICA);
         try {
             return byMethods(
@@ -349,6 +352,7 @@ public final class Cloning {
             CommandResult result =
                     replacement.runMethod(
                             Command.of(argv)
+                                    .ofUser("postgresql." + method.name())
                                     .with(login.environment())
                                     .onErrorLine(progress::detail),
                             method.mountsData());

@@ -12,10 +12,10 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.ConfigurationCheck;
 import io.tamada.pg.config.ConfigWriter.Plan;
 import io.tamada.pg.process.Background;
-import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.RoleCallbacks;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.StartErrors;
@@ -52,7 +52,7 @@ public final class Configuration implements AutoCloseable {
 
     private final TimeSource time;
     private final ServerRuntimeState memory;
-    private final Callbacks callbacks;
+    private final RoleCallbacks callbacks;
     private final TargetTimeline target;
     private final Supplier<PostgresInstance> current;
     private final Changes changes;
@@ -68,7 +68,7 @@ public final class Configuration implements AutoCloseable {
     public Configuration(
             Background background,
             ServerRuntimeState memory,
-            Callbacks callbacks,
+            RoleCallbacks callbacks,
             TargetTimeline target,
             Changes changes,
             Supplier<PostgresInstance> current) {
@@ -485,7 +485,7 @@ public final class Configuration implements AutoCloseable {
             if (memory.files.areUnread()) {
                 writer.reload(instance, by);
                 if (notifyCallback) {
-                    callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
+                    callbacks.reloaded(role);
                 }
             }
             PendingRestart pending =
@@ -542,7 +542,7 @@ public final class Configuration implements AutoCloseable {
 
     public OrderResult assumeRole(PostgresInstance instance, MemberRole role, Deadline by)
             throws InterruptedException {
-        changeRole(instance, role);
+        changeRole(role);
         if (!canTakeConfiguration(instance)) {
             return OrderResult.DONE;
         }
@@ -559,28 +559,21 @@ public final class Configuration implements AutoCloseable {
     /// Takes over a server that was running before this manager started. Runs `on_start` for it
     /// before any other callback.
     public void join(PostgresInstance instance) {
-        if (memory.callbacks.role() != null || !canTakeConfiguration(instance)) {
+        if (callbacks.knowServer() || !canTakeConfiguration(instance)) {
             return;
         }
         MemberRole role =
                 instance.data.hasRecoverySignal() ? MemberRole.REPLICA : MemberRole.PRIMARY;
         memory.role.assume(role);
-        memory.callbacks.reported(role);
-        callbacks.call(instance.settings, Callbacks.Event.ON_START, role);
+        callbacks.assumed(role);
     }
 
     /// Records the role, and runs `on_role_change` if it differs from the role last passed to a
     /// callback.
-    public void changeRole(PostgresInstance instance, MemberRole role) {
+    public void changeRole(MemberRole role) {
         memory.role.assume(role);
-        MemberRole previous = memory.callbacks.role();
-        if (previous != null
-                && !Callbacks.isSameRole(previous, role)
-                && !memory.creation.isBootstrapping()) {
-            memory.callbacks.reported(role);
-            callbacks.call(instance.settings, Callbacks.Event.ON_ROLE_CHANGE, role);
-        } else if (previous == null) {
-            memory.callbacks.reported(role);
+        if (!memory.creation.isBootstrapping()) {
+            callbacks.assumed(role);
         }
     }
 

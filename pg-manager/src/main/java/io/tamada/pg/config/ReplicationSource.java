@@ -5,8 +5,8 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.config.ConfigWriter.Plan;
-import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RoleCallbacks;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
@@ -21,10 +21,10 @@ public final class ReplicationSource {
     private final Configuration configuration;
     private final ConfigWriter writer;
     private final ServerRuntimeState memory;
-    private final Callbacks callbacks;
+    private final RoleCallbacks callbacks;
 
     public ReplicationSource(
-            Configuration configuration, ServerRuntimeState memory, Callbacks callbacks) {
+            Configuration configuration, ServerRuntimeState memory, RoleCallbacks callbacks) {
         this.configuration = configuration;
         writer = configuration.writer;
         this.memory = memory;
@@ -56,11 +56,11 @@ public final class ReplicationSource {
             memory.role.follows(new ServerRole.Source(upstream, leading));
             if (memory.files.areUnread() || !runs) {
                 writer.reload(instance, by);
-                if (!upstream.isNone() && memory.callbacks.role() == role) {
-                    callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
+                if (!upstream.isNone()) {
+                    callbacks.reloaded(role);
                 }
             }
-            configuration.changeRole(instance, role);
+            configuration.changeRole(role);
             return OrderResult.DONE;
         } catch (IOException e) {
             return new OrderResult.Failed("could not write the configuration: " + e);

@@ -7,9 +7,9 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.pg.config.ConfigWriter.Plan;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;
-import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RoleCallbacks;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.sql.Sql;
@@ -22,14 +22,14 @@ public final class SynchronousNames {
 
     private final ConfigWriter writer;
     private final ServerRuntimeState memory;
-    private final Callbacks callbacks;
+    private final RoleCallbacks callbacks;
     private final Job waitingCommits;
 
     public SynchronousNames(
             Background background,
             Configuration configuration,
             ServerRuntimeState memory,
-            Callbacks callbacks) {
+            RoleCallbacks callbacks) {
         waitingCommits = background.job("waiting-commits");
         writer = configuration.writer;
         this.memory = memory;
@@ -86,7 +86,7 @@ public final class SynchronousNames {
                                 : Duration.ZERO);
         if (differs) {
             writer.reload(instance, by);
-            callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
+            callbacks.reloaded(role);
             if (!standby && !names.isEmpty()) {
                 WaitingCommits.release(instance.sql, waitingCommits);
             }

@@ -1,5 +1,6 @@
 package io.tamada.pg.guard;
 
+import io.tamada.pg.process.OsProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -27,6 +28,10 @@ record GuardProgram(Path path, boolean temporary) implements AutoCloseable {
     ///
     /// @throws IOException if no usable executable is found; the message includes the remedy
     static GuardProgram find() throws IOException {
+        if (!OsProcess.HAS_PROC) {
+            throw new IOException(
+                    "it needs Linux with /proc, so this system is for development only");
+        }
         String home = System.getProperty("tamada.home");
         Optional<Path> installed =
                 Stream.concat(

@@ -37,6 +37,17 @@ public final class CommandRunner {
                     .limit(1)
                     .toList();
 
+    /// Passes on the output of a user's command, and discards it once the agent has gone. Without
+    /// it, SIGPIPE would kill a helper that outlives the command, and an `on_stop` that outlives
+    /// the agent.
+    private static final List<String> RELAY =
+            List.of(
+                    "/bin/sh",
+                    "-c",
+                    "trap '' HUP INT TERM; command -p cat || command -p cat >/dev/null");
+
+    private record Child(Process process, Output out, Output err) {}
+
     private final Map<OsProcess, String> running = new ConcurrentHashMap<>();
 
     /// Returns the commands that a caller is waiting for, with their executable names.
@@ -77,16 +88,6 @@ public final class CommandRunner {
         }
     }
 
-    /// Waits for a process that is not a child, and lists it as [running][#running] meanwhile.
-    void await(OsProcess process, String name) throws InterruptedException {
-        running.put(process, name);
-        try {
-            boolean _ = process.awaitExit(UNLIMITED);
-        } finally {
-            running.remove(process);
-        }
-    }
-
     /// @param wrapper a program that replaces itself with the command; empty for none
     /// @param endsWithUs whether an interrupt terminates the command
     /// @param onStart receives the PID
@@ -97,26 +98,26 @@ public final class CommandRunner {
             boolean endsWithUs,
             LongConsumer onStart)
             throws InterruptedException {
-        Process process;
+        Child child;
         try {
-            process = start(wrapper, command);
+            child = start(wrapper, command);
         } catch (IOException e) {
             return new CommandResult(CommandResult.NOT_STARTED, "", Errors.text(e));
         }
+        Process process = child.process();
         onStart.accept(process.pid());
         OsProcess started = OsProcess.of(process.pid());
         if (started != null) {
             running.put(started, command.program());
         }
-        Output out = new Output(process.getInputStream(), command.output());
-        Output err = new Output(process.getErrorStream(), command.lines());
+
         try {
             boolean ended = process.waitFor(atMost.toNanos(), TimeUnit.NANOSECONDS);
             if (!ended) {
                 end(process);
             }
             int code = ended ? process.exitValue() : CommandResult.TIMED_OUT;
-            return new CommandResult(code, out.text(), err.text());
+            return new CommandResult(code, child.out().text(), child.err().text());
         } catch (InterruptedException e) {
             if (endsWithUs) {
                 end(process);
@@ -129,7 +130,7 @@ public final class CommandRunner {
         }
     }
 
-    private static Process start(List<String> wrapper, Command command) throws IOException {
+    private static Child start(List<String> wrapper, Command command) throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder(
                         Stream.concat(wrapper.stream(), command.argv().stream()).toList());
@@ -138,21 +139,31 @@ public final class CommandRunner {
         if (command.directory() != null) {
             builder.directory(command.directory().toFile());
         }
-        Process process = builder.start();
-        process.getOutputStream().close();
-        return process;
+        String setting = command.setting();
+        if (setting == null) {
+            Process process = builder.start();
+            process.getOutputStream().close();
+            return new Child(
+                    process,
+                    new Output(process.getInputStream(), command.output()),
+                    new Output(process.getErrorStream(), command.lines()));
+        }
+        ProcessBuilder relay =
+                new ProcessBuilder(RELAY).redirectError(ProcessBuilder.Redirect.DISCARD);
+        relay.environment().clear();
+        List<Process> both =
+                ProcessBuilder.startPipeline(List.of(builder.redirectErrorStream(true), relay));
+        both.getFirst().getOutputStream().close();
+        return new Child(
+                both.getFirst(),
+                new Output(InputStream.nullInputStream(), null),
+                new Output(
+                        both.getLast().getInputStream(), command.lines(), new ScriptLog(setting)));
     }
 
-    /// Starts a command and discards its output.
-    public Process startSilently(Command command) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(command.argv());
-        filter(builder.environment());
-        builder.environment().putAll(command.environment());
-        builder.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD);
-        Process process = builder.start();
-        process.getOutputStream().close();
-        return process;
+    /// Starts a command, and leaves it to the caller.
+    public Process start(Command command) throws IOException {
+        return start(List.of(), command).process();
     }
 
     /// Removes the agent's own environment variables, which may contain secrets.
@@ -209,6 +220,19 @@ public final class CommandRunner {
             reader = Thread.ofVirtual().start(() -> read(stream, lines));
         }
 
+        /// A daemon may keep this stream open for good, which would occupy the carrier of a virtual
+        /// thread.
+        Output(InputStream stream, @Nullable Consumer<String> lines, ScriptLog log) {
+            reader =
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("script-output")
+                            .start(() -> {
+                                read(stream, lines == null ? log : log.andThen(lines));
+                                log.end();
+                            });
+        }
+
         private void read(InputStream stream, @Nullable Consumer<String> lines) {
             StringBuilder line = new StringBuilder();
             byte[] buffer = new byte[8192];
@@ -222,6 +246,9 @@ public final class CommandRunner {
                     if (lines != null) {
                         emitLines(text, line, lines);
                     }
+                }
+                if (lines != null) {
+                    emitLines("\n", line, lines);
                 }
             } catch (IOException e) {
                 // The process has exited or the stream was closed: keep what was read.

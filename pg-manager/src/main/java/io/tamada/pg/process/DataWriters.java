@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
 /// Runs the programs that write to a directory, one at a time. Each is recorded before it starts,
 /// so that the next agent finds it and its descendants, whatever their names.
@@ -29,9 +28,8 @@ public final class DataWriters {
         this.runner = runner;
     }
 
-    /// Runs a program until it and its background processes have exited. If it fails or is
-    /// cancelled, all its descendants are killed. If it succeeds, the daemons that it has started
-    /// are left alone.
+    /// Runs a program. If it fails or is cancelled, all its descendants are killed. If it succeeds,
+    /// it is finished, and its helpers are left alone: Spilo's runs until the standby streams.
     public CommandResult run(Command command) throws InterruptedException {
         try {
             return run(command, true);
@@ -85,33 +83,17 @@ public final class DataWriters {
                     CommandResult.NOT_STARTED, "", stillWriting(earlier.getFirst()));
         }
         ProcessFamily unborn = record(ProcessFamily.create());
-        AtomicReference<ProcessFamily> family = new AtomicReference<>(unborn);
+
         CommandResult result =
                 runner.run(
                         CommandRunner.SETSID,
                         command.with(ProcessFamily.VARIABLE, unborn.token()),
                         CommandRunner.UNLIMITED,
                         endsWithUs,
-                        pid -> family.set(record(unborn.ledBy(pid))));
+                        pid -> record(unborn.ledBy(pid)));
         if (!result.succeeded()) {
             boolean _ = kill();
             return result;
-        }
-        for (List<OsProcess> left = family.get().inSession();
-                !left.isEmpty();
-                left = family.get().inSession()) {
-            String name =
-                    "a background process of %s (PID %d)"
-                            .formatted(command.program(), left.getFirst().pid());
-            LOG.log(
-                    System.Logger.Level.INFO,
-                    "Waiting for {0}, which may still write to {1}",
-                    name,
-                    directory);
-            if (command.lines() != null) {
-                command.lines().accept("waiting for " + name);
-            }
-            runner.await(left.getFirst(), name);
         }
         forget();
         return result;

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 public record OsProcess(long pid, long startTicks) {
 
     private static final Path PROC = Path.of("/proc");
+
+    /// False on macOS. Only the existence, start time and children of a process are known there.
+    public static final boolean HAS_PROC = Files.isDirectory(PROC.resolve("self"));
+
     private static final Duration POLL = Duration.ofMillis(10);
     private static final String BOOT_ID = readBootId();
 
@@ -43,7 +48,7 @@ public record OsProcess(long pid, long startTicks) {
         if (stat != null) {
             return stat.dead() ? null : new OsProcess(pid, stat.startTicks());
         }
-        if (Files.isDirectory(PROC.resolve("self"))) {
+        if (HAS_PROC) {
             return null;
         }
         return ProcessHandle.of(pid)
@@ -124,7 +129,8 @@ public record OsProcess(long pid, long startTicks) {
 
     private boolean signalByCommand(Signal signal) {
         try {
-            return new ProcessBuilder("kill", "-" + signal.name(), Long.toString(pid))
+            // A minimal host has only the shell's kill.
+            return new ProcessBuilder("/bin/sh", "-c", "kill -s " + signal.name() + " " + pid)
                             .start()
                             .waitFor()
                     == 0;
@@ -152,7 +158,12 @@ public record OsProcess(long pid, long startTicks) {
 
     /// Returns the live child processes.
     public List<OsProcess> children() {
-        return all(stat -> stat.parent() == pid);
+        return HAS_PROC
+                ? all(stat -> stat.parent() == pid)
+                : ProcessHandle.of(pid).stream()
+                        .flatMap(ProcessHandle::children)
+                        .flatMap(child -> Stream.ofNullable(of(child.pid())))
+                        .toList();
     }
 
     /// Like [#children] for a single-threaded process, but without a scan of all processes. The
@@ -179,7 +190,9 @@ public record OsProcess(long pid, long startTicks) {
     }
 
     static List<OsProcess> inSession(long session) {
-        return all(stat -> stat.session() == session);
+        return HAS_PROC
+                ? all(stat -> stat.session() == session)
+                : Optional.ofNullable(of(session)).stream().toList();
     }
 
     /// Returns this user's live processes that were started with `NAME=value`.
@@ -191,7 +204,7 @@ public record OsProcess(long pid, long startTicks) {
 
     private static List<OsProcess> all(Predicate<Stat> wanted) {
         List<OsProcess> result = new ArrayList<>();
-        for (long candidate : allPids()) {
+        for (long candidate : HAS_PROC ? allPids() : List.<Long>of()) {
             Stat stat = Stat.read(candidate);
             if (stat != null && !stat.dead() && wanted.test(stat)) {
                 result.add(new OsProcess(candidate, stat.startTicks()));

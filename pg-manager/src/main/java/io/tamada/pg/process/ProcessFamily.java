@@ -30,7 +30,7 @@ record ProcessFamily(String token, @Nullable OsProcess leader) {
     }
 
     /// Returns the live members that have not become daemons.
-    List<OsProcess> inSession() {
+    private List<OsProcess> inSession() {
         if (leader == null) {
             return List.of();
         }

@@ -46,7 +46,7 @@ public final class RuntimeFiles {
     public static boolean isOwn(Path file) throws IOException {
         return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
                 && Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS)
-                        .equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
+                        .equals(OwnUser.id());
     }
 
     private static String digest(String text) {

@@ -27,9 +27,10 @@ public final class Activity {
     }
 
     /// Whether the processes did I/O since the earlier sample, or one is waiting for a disk. Uses
-    /// CPU time if there are no I/O counters.
+    /// CPU time if there are no I/O counters. Without any counters, no stall can be shown.
     boolean usedDiskSince(Activity before) {
-        return usage.values().stream().anyMatch(Usage::waitsForDisk)
+        return !OsProcess.HAS_PROC
+                || usage.values().stream().anyMatch(Usage::waitsForDisk)
                 || rate(before, Usage::bytes) >= BYTES_PER_SECOND
                 || (!Usage.COUNTS_BYTES && usedProcessorSince(before));
     }

@@ -39,46 +39,11 @@ public final class Callbacks {
     private final Lane ordinary = new Lane();
     private final Lane reloads = new Lane();
 
-    /// The leading role that the last event has left the scripts with; null for none.
-    private @Nullable MemberRole leading;
-
-    /// Whether `on_stop` has run before the end of the stop.
-    private boolean stopAnnounced;
-
     public Callbacks(CommandRunner runner) {
         this.runner = runner;
     }
 
-    /// Whether a callback would get the same role argument for both roles.
-    public static boolean isSameRole(MemberRole one, MemberRole other) {
-        return one == other || (one.isPrimary() && other.isPrimary());
-    }
-
-    /// Returns the role of a primary or standby leader that the scripts act on; null if they do
-    /// not.
-    synchronized @Nullable MemberRole leading() {
-        return leading;
-    }
-
-    /// Runs the `on_stop` of a stop that has not ended, and not again when it ends.
-    synchronized void stopsSoon(ServerSettings settings, MemberRole role) {
-        call(settings, Event.ON_STOP, role);
-        stopAnnounced = true;
-    }
-
-    public synchronized void call(ServerSettings settings, Event event, MemberRole role) {
-        if (event != Event.ON_RELOAD) {
-            boolean repeated = event == Event.ON_STOP && stopAnnounced;
-            stopAnnounced = false;
-            leading =
-                    event != Event.ON_STOP
-                                    && (role.isPrimary() || role == MemberRole.STANDBY_LEADER)
-                            ? role
-                            : null;
-            if (repeated) {
-                return;
-            }
-        }
+    public void call(ServerSettings settings, Event event, MemberRole role) {
         String configured = settings.callbacks.get(event.text());
         if (configured == null || configured.isBlank()) {
             return;
@@ -98,7 +63,11 @@ public final class Callbacks {
         argv.add(role == MemberRole.PROMOTED ? MemberRole.PRIMARY.text() : role.text());
         argv.add(settings.scope);
         (event == Event.ON_RELOAD ? reloads : ordinary)
-                .put(new Call(event, Command.of(argv), settings.startTimeout));
+                .put(
+                        new Call(
+                                event,
+                                Command.of(argv).ofUser("postgresql.callbacks." + event.text()),
+                                settings.startTimeout));
     }
 
     /// Returns the problems of the most recent callbacks, for operators. Exit codes are ignored,
@@ -189,7 +158,7 @@ public final class Callbacks {
                 Call call = waiting;
                 waiting = null;
                 try {
-                    running = new Running(call, runner.startSilently(call.command()));
+                    running = new Running(call, runner.start(call.command()));
                     return running;
                 } catch (IOException e) {
                     report(call, " could not be started: " + Errors.text(e));

@@ -7,6 +7,7 @@ import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.DataWriters;
 import io.tamada.pg.process.HostException;
 import io.tamada.pg.process.Mounts;
+import io.tamada.pg.process.OwnUser;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
@@ -19,7 +20,6 @@ import io.tamada.pg.storage.ConfigFiles;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.IntentFile;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -96,7 +96,7 @@ public final class PostgresInstance {
 
     /// Returns null if the server can be started, otherwise the problem and its remedy.
     public @Nullable String obstacle() throws InterruptedException {
-        if (runsAsRoot()) {
+        if (OwnUser.isRoot()) {
             return "PostgreSQL cannot run as root: start the agent as the user that "
                     + "owns the data directory";
         }
@@ -160,14 +160,6 @@ public final class PostgresInstance {
         return " is not writable for user "
                 + System.getProperty("user.name")
                 + ": change its owner";
-    }
-
-    private static boolean runsAsRoot() {
-        try {
-            return Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return "root".equals(System.getProperty("user.name"));
-        }
     }
 
     /// Returns a parameter's value from the configuration files; empty if PostgreSQL rejects them

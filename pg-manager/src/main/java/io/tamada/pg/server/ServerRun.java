@@ -60,10 +60,13 @@ public final class ServerRun {
         return life.get().startFailure();
     }
 
-    /// Whether the server last seen running still is.
-    boolean isUp() {
+    /// Returns what has become of the server last seen running.
+    public RoleCallbacks.Server state() {
         OsProcess up = life.get().up();
-        return up != null && up.isAlive();
+        if (isLeaving()) {
+            return RoleCallbacks.Server.LEAVING;
+        }
+        return up != null && up.isAlive() ? RoleCallbacks.Server.UP : RoleCallbacks.Server.DOWN;
     }
 
     /// Whether the server last seen running was asked to stop.

@@ -8,7 +8,7 @@ public final class ServerRuntimeState {
     public final OrderedSettings ordered = new OrderedSettings();
     public final FileState files = new FileState();
     public final ServerRole role = new ServerRole();
-    public final CallbackState callbacks = new CallbackState();
+
     public final ServerRun run = new ServerRun();
     public final DataCreation creation = new DataCreation();
     public final TaskProblems taskProblems = new TaskProblems();

@@ -162,7 +162,7 @@ public final class Promotion {
             throws SQLException, InterruptedException {
         boolean wanted = false;
         try {
-            configuration.changeRole(instance, MemberRole.PROMOTED);
+            configuration.changeRole(MemberRole.PROMOTED);
             ProgressMeter meter =
                     ProgressMeter.ofWork(time, () -> ServerProcesses.startup(instance));
             Deadline conflicts = Deadline.after(time, CONFLICT_WAIT);
@@ -192,7 +192,7 @@ public final class Promotion {
 
     private TaskResult promoted(PostgresInstance instance) {
         memory.role.becomesPrimary();
-        configuration.changeRole(instance, MemberRole.PRIMARY);
+        configuration.changeRole(MemberRole.PRIMARY);
         changes.notifyListeners();
         // Apply role-specific configuration in the background, so that clients need not wait.
         configuring.request(() -> {
@@ -215,7 +215,8 @@ public final class Promotion {
         progress.detail("pre_promote");
         CommandResult result =
                 instance.runner.run(
-                        Command.of(ShellWords.split(script)), instance.settings.startTimeout);
+                        Command.of(ShellWords.split(script)).ofUser("postgresql.pre_promote"),
+                        instance.settings.startTimeout);
         return result.succeeded()
                 ? null
                 : new TaskResult.Failed(result.problem("pre_promote") + ": not promoted", false);

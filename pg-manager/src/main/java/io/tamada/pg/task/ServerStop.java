@@ -15,12 +15,12 @@ import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
-import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Checkpoint;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
+import io.tamada.pg.server.RoleCallbacks;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.TaskProblems;
@@ -53,10 +53,10 @@ public final class ServerStop {
     private final TimeSource time;
     private final ServerRuntimeState memory;
     private final Changes changes;
-    private final Callbacks callbacks;
+    private final RoleCallbacks callbacks;
 
     public ServerStop(
-            TimeSource time, ServerRuntimeState memory, Changes changes, Callbacks callbacks) {
+            TimeSource time, ServerRuntimeState memory, Changes changes, RoleCallbacks callbacks) {
         this.time = time;
         this.memory = memory;
         this.changes = changes;
@@ -146,7 +146,7 @@ public final class ServerStop {
         memory.role.stopped();
         progress.state(PostgresState.STOPPED);
         if (how.notifyCallback()) {
-            callbacks.call(instance.settings, Callbacks.Event.ON_STOP, role);
+            callbacks.stopped(role);
         }
         changes.notifyListeners();
         return TaskResult.success();
@@ -245,7 +245,8 @@ public final class ServerStop {
         // A hung script must not block a switchover indefinitely.
         CommandResult result =
                 instance.runner.run(
-                        Command.of(ShellWords.split(script)), instance.settings.startTimeout);
+                        Command.of(ShellWords.split(script)).ofUser("postgresql.before_stop"),
+                        instance.settings.startTimeout);
         if (!result.succeeded()) {
             LOG.log(System.Logger.Level.WARNING, result.problem("before_stop"));
         }

@@ -380,6 +380,7 @@ public final class LocalUpgrade {
         CommandResult result =
                 instance.runner.run(
                         Command.of(ShellWords.split(hook))
+                                .ofUser("upgrade hook")
                                 .plus(
                                         List.of(
                                                 back ? "rollback" : "upgrade",

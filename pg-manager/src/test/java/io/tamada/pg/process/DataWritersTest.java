@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,20 +73,28 @@ class DataWritersTest {
     }
 
     @Test
-    void backgroundWorkIsWaitedFor() throws Exception {
-        FutureTask<CommandResult> task =
-                new FutureTask<>(() -> agent().run(script(WORKER + STARTED)));
-        Thread.startVirtualThread(task);
-        Eventually.await(
-                "the wait",
-                TIMEOUT,
-                () ->
-                        runner.running().values().stream()
-                                .anyMatch(name ->
-                                        name.startsWith("a background process of sh (PID ")));
-        assertThat(task).isNotDone();
-        Files.delete(folder.resolve("pid"));
-        assertThat(task.get().succeeded()).isTrue();
+    void theHelperOfAProgramThatSucceededGoesOnAndMayPrint() throws Exception {
+        String helper = "(until [ -e go ]; do sleep 0.01; done; seq 100000 && touch printed) & ";
+        assertThat(agent().run(script(helper).ofUser("method")).succeeded()).isTrue();
+        assertThat(agent().alive()).isEmpty();
+
+        Files.createFile(folder.resolve("go"));
+        Eventually.await("the helper", TIMEOUT, () -> Files.exists(folder.resolve("printed")));
+    }
+
+    @Test
+    void whatAUsersCommandPrintsIsLoggedWithinABound() throws Exception {
+        List<Object> lines = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger(ScriptLog.class.getName());
+        log.setFilter(line ->
+                line.getParameters()[0].equals("noisy") && !lines.add(line.getParameters()[1]));
+        try {
+            runner.start(script("echo first >&2; seq 5000; printf last").ofUser("noisy"));
+            Eventually.await("the end", TIMEOUT, () -> lines.contains("last"));
+        } finally {
+            log.setFilter(null);
+        }
+        assertThat(lines).startsWith("first", "1").contains("(4892 lines left out)").hasSize(111);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tamada.simulator;
 
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.invariant.BeliefsAreChecked;
+import io.tamada.simulator.invariant.GainedRoleIsAnnounced;
 import io.tamada.simulator.invariant.GuardIsLastResort;
 import io.tamada.simulator.invariant.GuardStandsDown;
 import io.tamada.simulator.invariant.Judgement;
@@ -37,6 +38,7 @@ public final class Invariants {
                         new OneWritablePrimary(judgement),
                         new LeaseHonoured(judgement),
                         new LostRoleIsAnnounced(judgement),
+                        new GainedRoleIsAnnounced(judgement),
                         new GuardStandsDown(judgement),
                         new GuardIsLastResort(judgement, faults::excuses),
                         new TimelineGrows(judgement),

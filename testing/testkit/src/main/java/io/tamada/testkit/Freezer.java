@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Suspends local processes with SIGSTOP, and resumes them. Linux only.
+/// Suspends local processes with SIGSTOP, and resumes them. Without `/proc`, as on macOS, it cannot
+/// wait for a process to stop.
 public final class Freezer {
 
     // The states of proc_pid_stat(5).
@@ -64,6 +65,9 @@ public final class Freezer {
 
     /// Whether every thread is in one of these states.
     private static boolean isIn(String states, ProcessHandle process) {
+        if (Files.notExists(Path.of("/proc/self"))) {
+            return true;
+        }
         try (Stream<Path> threads =
                 Files.list(Path.of("/proc", Long.toString(process.pid()), "task"))) {
             List<Path> all = threads.toList();

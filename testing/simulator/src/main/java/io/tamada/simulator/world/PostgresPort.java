@@ -5,6 +5,7 @@ import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
@@ -26,6 +27,7 @@ import io.tamada.simulator.world.PostgresServer.Phase;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// An agent's interface to its PostgreSQL server. It dies with the agent; the server does not.
@@ -37,6 +39,7 @@ public final class PostgresPort implements PostgresControl {
     private final Machine machine;
     private final PostgresServer server;
     private final PostgresTasks tasks;
+    private final Scripts scripts;
     private boolean stopAsked;
     private boolean sawItRunning;
     private @Nullable Long silentSince;
@@ -49,6 +52,7 @@ public final class PostgresPort implements PostgresControl {
         this.world = world;
         this.machine = machine;
         this.server = machine.postgres();
+        this.scripts = new Scripts(machine);
         this.tasks = new PostgresTasks(world, machine, this);
     }
 
@@ -72,6 +76,16 @@ public final class PostgresPort implements PostgresControl {
 
     @Override
     public LocalPostgres look(Deadline by) throws InterruptedException {
+        Consumer<LocalPostgres> probed = scripts.callbacks.probeBegins();
+        LocalPostgres seen = probe(by);
+        probed.accept(seen);
+        if (seen.running() != null) {
+            scripts.ready();
+        }
+        return seen;
+    }
+
+    private LocalPostgres probe(Deadline by) throws InterruptedException {
         takeTime(MILLIS, 5 * MILLIS);
         Phase phase = server.phase();
         Cause before = cause;
@@ -246,8 +260,10 @@ public final class PostgresPort implements PostgresControl {
         if (isLockedOut()) {
             return new OrderResult.Failed("the agent cannot log in");
         }
+        scripts.join();
         switch (order) {
-            case PostgresOrder.Follow(Upstream upstream, _) -> {
+            case PostgresOrder.Follow(Upstream upstream, boolean leading) -> {
+                scripts.assume(leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA);
                 world.note(machine, "order", () -> "follow " + Looks.name(upstream));
                 server.followFrom(upstream);
             }
@@ -256,9 +272,8 @@ public final class PostgresPort implements PostgresControl {
             case PostgresOrder.StartCheckpoint() -> server.startCheckpoint();
             case PostgresOrder.ResumeReplay() -> server.endConflict();
             case PostgresOrder.SyncSlots(SlotPlan plan) -> Slots.sync(data, plan);
-            case PostgresOrder.Configure _,
-                    PostgresOrder.ProveSlots _,
-                    PostgresOrder.AssumeRole _ -> {
+            case PostgresOrder.AssumeRole(MemberRole role) -> scripts.assume(role);
+            case PostgresOrder.Configure _, PostgresOrder.ProveSlots _ -> {
                 // No effect in the simulation.
             }
         }
@@ -268,6 +283,8 @@ public final class PostgresPort implements PostgresControl {
     @Override
     public TaskResult run(PostgresTask task, TaskProgress progress) {
         world.note(machine, "task", () -> task.title() + " started");
+        scripts.callbacks.taskBegins();
+        scripts.join();
         TaskResult result;
         try {
             result = tasks.run(task, progress);
@@ -275,6 +292,7 @@ public final class PostgresPort implements PostgresControl {
             result = new TaskResult.Cancelled();
         }
         TaskResult ended = result;
+        scripts.ended(task, result);
         world.note(machine, "task", () -> task.title() + " finished: " + ended);
         return ended;
     }
@@ -313,6 +331,7 @@ public final class PostgresPort implements PostgresControl {
             server.crash();
             Thread.currentThread().interrupt();
         }
+        scripts.stopped();
         return server.phase() == Phase.DOWN;
     }
 
@@ -330,10 +349,7 @@ public final class PostgresPort implements PostgresControl {
 
     @Override
     public void announceRole(boolean leads) {
-        AgentProcess agent = machine.agent();
-        if (agent != null) {
-            agent.followers().told("the callbacks", leads);
-        }
+        scripts.announce(leads, stopAsked);
     }
 
     @Override

@@ -7,6 +7,8 @@ import java.util.TreeSet;
 
 /// Whoever follows the role of one agent, and believes only what that agent has told them.
 public final class RoleFollowers implements HaListener {
+    public static final String CALLBACKS = "the callbacks";
+
     private final Set<String> believing = new TreeSet<>();
 
     @Override
