@@ -2,9 +2,13 @@ package io.tamada.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.rest.RawHttp.Answer;
 import io.tamada.rest.endpoint.Routes;
+import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +52,41 @@ class EveryRouteTest {
         assertThat(node.keys.entries()).isEqualTo(before);
         assertThat(node.requests).isEmpty();
         assertThat(node.relayed).isEmpty();
+    }
+
+    @Test
+    void noRouteShowsTheResultOfACommandWithoutCredentials() throws Exception {
+        node.look();
+        node.documents.put("pg1/restart", "private result");
+        node.status =
+                Statuses.of(node.status)
+                        .view(
+                                ClusterView.builder()
+                                        .member(
+                                                MemberStatus.builder(MemberName.of("pg1"))
+                                                        .apiUrl("http://127.0.0.2:8008/patroni")
+                                                        .build())
+                                        .build())
+                        .build();
+        String operator = "Authorization: Basic dTpw\r\n";
+        try (RestServer server = server(Map.of("username", "u", "password", "p"))) {
+            RawHttp.send(
+                    server.address(), "POST", "/members/pg1/restart?async=true", operator, "{}");
+            Eventually.await(
+                    "the result",
+                    () ->
+                            RawHttp.send(server.address(), "GET", "/operations/1", operator, "")
+                                    .body()
+                                    .contains("private result"));
+
+            for (Routes.Described route : routes.described()) {
+                if (!route.path().equals("/events")) {
+                    assertThat(send(server, route, "").body())
+                            .as(route.path())
+                            .doesNotContain("private result");
+                }
+            }
+        }
     }
 
     @Test

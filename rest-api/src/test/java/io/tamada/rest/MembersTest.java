@@ -12,12 +12,15 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.rest.RawHttp.Answer;
 import io.tamada.rest.endpoint.ConsoleEndpoint;
 import io.tamada.rest.endpoint.Trend;
+import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +89,29 @@ class MembersTest {
                 .containsExactly(
                         "pg1 GET /journal?since=2030-01-01T00%3A00%3A00%2B01%3A00&until=7 null",
                         "pg1 DELETE /restart null");
+    }
+
+    @Test
+    void only_three_journal_requests_are_forwarded_at_a_time() throws Exception {
+        CompletableFuture<Boolean> responds = new CompletableFuture<>();
+        node.onForward = responds::join;
+        try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            try {
+                for (int i = 0; i < 3; i++) {
+                    var _ =
+                            clients.submit(
+                                    () -> RawHttp.get(server.address(), "/members/pg1/journal"));
+                }
+                Eventually.await("three requests", () -> node.relayed.size() == 3);
+
+                assertThat(RawHttp.get(server.address(), "/members/pg1/journal").status())
+                        .isEqualTo(503);
+                assertThat(RawHttp.get(server.address(), "/members/pg0/live").status())
+                        .isEqualTo(200);
+            } finally {
+                responds.complete(true);
+            }
+        }
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
+import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailoverRequest;
@@ -34,6 +35,8 @@ import io.tamada.rest.RawHttp.Answer;
 import io.tamada.rest.endpoint.ReadEndpoints;
 import io.tamada.testkit.StoreNetwork;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -570,6 +573,39 @@ class RestServerTest {
     }
 
     // Requests to the engine.
+
+    @ParameterizedTest
+    @CsvSource({"true, 409, changed concurrently", "false, 502, quota exceeded"})
+    void aRefusedPatchIsAConflictOnlyIfTheKeyHasChanged(boolean changes, int status, String text)
+            throws Exception {
+        RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}");
+        DistributedConfigStore real = node.store;
+        InvocationHandler refusing =
+                (_, method, arguments) -> {
+                    if (!method.getName().equals("write")) {
+                        return method.invoke(real, arguments);
+                    }
+                    if (changes) {
+                        var _ =
+                                real.write(
+                                        new DcsEntry.Config(ConfigDocument.of(Map.of("ttl", 60))),
+                                        Precondition.whatever(),
+                                        Deadline.after(node.time, TTL));
+                    }
+                    return new WriteResult.Refused("quota exceeded");
+                };
+        node.store =
+                (DistributedConfigStore)
+                        Proxy.newProxyInstance(
+                                real.getClass().getClassLoader(),
+                                new Class<?>[] {DistributedConfigStore.class},
+                                refusing);
+
+        Answer answer = RawHttp.send(address, "PATCH", "/config", "{\"ttl\": 50}");
+
+        assertThat(answer.status()).isEqualTo(status);
+        assertThat(answer.body()).contains(text);
+    }
 
     @Test
     void restartIsHandedOver() throws Exception {

@@ -304,7 +304,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
             case WriteResult.Applied _ -> new OperationResult(Outcome.DONE, "");
             case WriteResult.Refused(String reason) ->
                     throw new InvalidRequest(
-                            "The request was modified concurrently and was not cancelled ("
+                            "The DCS refused the change, so the request was not cancelled ("
                                     + reason
                                     + ")");
             case WriteResult.Unknown(String problem) ->

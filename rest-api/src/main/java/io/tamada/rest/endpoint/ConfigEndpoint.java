@@ -81,9 +81,8 @@ public final class ConfigEndpoint {
         return switch (store.write(
                 new DcsEntry.Config(patched), Precondition.at(current.revision()))) {
             case WriteResult.Applied(Revision revision) -> awaitVisible(patched, revision);
-            case WriteResult.Refused _ ->
-                    Response.text(
-                            409, "The configuration was changed concurrently; retry the request");
+            case WriteResult.Refused(String reason) ->
+                    store.refused("configuration", current, ClusterView::config, reason);
             case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
         };
     }

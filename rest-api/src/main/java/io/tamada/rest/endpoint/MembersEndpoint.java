@@ -14,8 +14,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,28 +24,26 @@ final class MembersEndpoint {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
     private final HaNode node;
-    private final Map<String, Endpoint> actions;
+
     private final OperatorEndpoint operator;
     private final int bytesMax;
 
-    /// @param actions the local handlers of the actions that can be forwarded, by method and
-    ///   action, as in `GET live`
-    MembersEndpoint(
-            HaNode node, Map<String, Endpoint> actions, OperatorEndpoint operator, int bytesMax) {
+    MembersEndpoint(HaNode node, OperatorEndpoint operator, int bytesMax) {
         this.node = node;
-        this.actions = new TreeMap<>(actions);
+
         this.operator = operator;
         this.bytesMax = bytesMax;
     }
 
-    Response answer(Request request) throws InterruptedException {
+    /// @param here handles the action if the request names this member
+    Endpoint forwarding(Endpoint here) {
+        return request -> answer(request, here);
+    }
+
+    private Response answer(Request request, Endpoint here) throws InterruptedException {
         String method = Request.isProbe(request.method()) ? "GET" : request.method();
         List<String> parts = List.of(request.path().substring(1).split("/", -1));
-        Endpoint here = parts.size() == 3 ? actions.get(method + " " + parts.get(2)) : null;
-        if (here == null) {
-            return Response.text(
-                    404, "Expected /members/NAME/ACTION; supported actions: " + actions.keySet());
-        }
+
         HaStatus status = node.status();
         if (parts.get(1).equals(status.member().name().value())) {
             return here.answer(request);

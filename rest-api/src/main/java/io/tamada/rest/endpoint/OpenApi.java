@@ -53,7 +53,8 @@ final class OpenApi {
         operation
                 .parameters()
                 .forEach(p -> parameters.add(parameter("query", p.name(), p.meaning(), false)));
-        if (route.guard() == Guard.CHANGES_STATE) {
+        boolean command = route.guard() == Guard.CHANGES_STATE && !route.method().equals("GET");
+        if (command) {
             parameters.add(
                     parameter(
                             "query",
@@ -81,7 +82,7 @@ final class OpenApi {
                 .answers()
                 .forEach((status, text) ->
                         responses.put(status.toString(), Map.of("description", text)));
-        if (route.guard() == Guard.CHANGES_STATE) {
+        if (command) {
             responses.putIfAbsent("202", Map.of("description", "The command has started."));
         }
         if (route.guard() != Guard.OPEN) {

@@ -7,14 +7,12 @@ import io.tamada.rest.auth.Authorization.Guard;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Maps requests to endpoints by the first path segment, so `/patroni/anything` is `/patroni`. Any
-/// other path may name a health check.
+/// Maps requests to endpoints. A path that belongs to none may name a health check.
 public final class Routes implements AutoCloseable {
 
     /// The access level and handler of a method and path.
@@ -59,7 +57,7 @@ public final class Routes implements AutoCloseable {
     private final Trend trend;
     private final AbsentMembers absent;
     private final Operations operations;
-    private final Map<String, Map<String, Route>> byPath = new LinkedHashMap<>();
+    private final RouteTable table = new RouteTable();
     private final List<Described> described = new ArrayList<>();
 
     public Routes(HaNode node, RestSettings settings, HostProgram program) {
@@ -97,8 +95,11 @@ public final class Routes implements AutoCloseable {
         upgrade(new UpgradeEndpoint(program, bytesMax));
         peers(new FailsafeEndpoint(node, bytesMax), program, bytesMax);
         otherMembers(node, operator, removal, program, bytesMax);
-        read(
+        // A result has the protection of its command.
+        add(
+                "GET",
                 Operations.PATH + "{id}",
+                Guard.CHANGES_STATE,
                 Operation.of("Returns the result of a command sent with `async=true`.")
                         .answers(
                                 200,
@@ -229,6 +230,7 @@ public final class Routes implements AutoCloseable {
                                 "If `true`, validates the change without applying it, and returns the resulting `config` with `notes`.")
                         .answers(400, "The body is not a JSON object or contains an invalid value.")
                         .answers(409, "The configuration was changed concurrently.")
+                        .answers(502, "The DCS rejected the write.")
                         .answers(503, DCS_UNREACHABLE),
                 config::patch);
         change(
@@ -271,6 +273,7 @@ public final class Routes implements AutoCloseable {
                         .answers(200, "Cancelled.")
                         .answers(404, "No switchover is scheduled.")
                         .answers(409, "The scheduled switchover was changed concurrently.")
+                        .answers(502, "The DCS rejected the write.")
                         .answers(503, DCS_UNREACHABLE),
                 switchover::cancel);
         change(
@@ -457,24 +460,30 @@ public final class Routes implements AutoCloseable {
                         configCheck,
                         RemoveMemberEndpoint.PATH,
                         removal);
-        Map<String, Endpoint> actions = new HashMap<>();
-        reading.forEach((action, endpoint) -> actions.put("GET " + action, endpoint));
-        ordering.forEach((action, endpoint) -> actions.put("POST " + action, endpoint));
-        actions.put("DELETE restart", operator::cancelRestart);
-        Endpoint members = new MembersEndpoint(node, actions, operator, bytesMax)::answer;
-        for (String action : new TreeSet<>(reading.keySet())) {
+        MembersEndpoint members = new MembersEndpoint(node, operator, bytesMax);
+        for (var entry : new TreeMap<>(reading).entrySet()) {
+            String action = entry.getKey();
+            Endpoint forwarding = members.forwarding(entry.getValue());
             read(
                     "/members/{name}/" + action,
                     Operation.of("Forwards the request to the named member's `/" + action + "`.")
                             .answers(200, "The member's response.")
                             .answers(404, "The member does not exist.")
                             .answers(504, "The member did not respond."),
-                    action.equals("journal") ? new Turns(3, members) : members);
+                    action.equals("journal") ? new Turns(3, forwarding) : forwarding);
         }
-        for (String action : new TreeSet<>(ordering.keySet())) {
-            change("POST", "/members/{name}/" + action, order(action), members);
-        }
-        change("DELETE", "/members/{name}/restart", order("restart"), members);
+        new TreeMap<>(ordering)
+                .forEach((action, here) ->
+                        change(
+                                "POST",
+                                "/members/{name}/" + action,
+                                order(action),
+                                members.forwarding(here)));
+        change(
+                "DELETE",
+                "/members/{name}/restart",
+                order("restart"),
+                members.forwarding(operator::cancelRestart));
     }
 
     private static Operation order(String action) {
@@ -527,7 +536,7 @@ public final class Routes implements AutoCloseable {
 
     private void add(String method, String path, Operation operation, Route route) {
         described.add(new Described(method, path, route.guard(), operation));
-        byPath.computeIfAbsent(firstPart(path), _ -> new LinkedHashMap<>()).put(method, route);
+        table.add(method, path, route);
     }
 
     /// Returns all routes in documentation order.
@@ -537,9 +546,9 @@ public final class Routes implements AutoCloseable {
 
     public Match match(String method, String path) {
         String asked = Request.isProbe(method) ? "GET" : method;
-        Map<String, Route> methods = byPath.get(firstPart(path));
+
         HealthCheck check = HealthCheck.of(path);
-        if (check == null && methods == null) {
+        if (check == null && !table.reserves(path)) {
             check = HealthCheck.namedIn(path);
         }
         if (check != null) {
@@ -547,7 +556,8 @@ public final class Routes implements AutoCloseable {
                     ? new Match.Health(check)
                     : new Match.WrongMethod("GET, HEAD, OPTIONS");
         }
-        if (methods == null) {
+        Map<String, Route> methods = table.at(path);
+        if (methods.isEmpty()) {
             return new Match.Nothing();
         }
         Route route = methods.get(asked);

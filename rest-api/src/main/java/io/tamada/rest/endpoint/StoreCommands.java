@@ -6,12 +6,15 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Versioned;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.http.Response;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// DCS operations for REST commands. Each call is limited to the cluster's `retry_timeout`.
 final class StoreCommands {
@@ -52,6 +55,22 @@ final class StoreCommands {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             view = node.status().view();
         }
+    }
+
+    /// Explains the refusal of a conditional write. A DCS also refuses for its quota or its
+    /// permissions, and a retry does not help then.
+    Response refused(
+            String subject,
+            Versioned<?> expected,
+            Function<ClusterView, @Nullable Versioned<?>> key,
+            String reason)
+            throws InterruptedException {
+        return read() instanceof ReadResult.Seen(ClusterView view)
+                        && !expected.equals(key.apply(view))
+                ? Response.text(
+                        409, "The " + subject + " was changed concurrently; retry the request")
+                : Response.text(
+                        502, "The DCS rejected the change of the " + subject + ": " + reason);
     }
 
     static Response unreachable(String problem) {

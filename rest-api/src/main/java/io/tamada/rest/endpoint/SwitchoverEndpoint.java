@@ -223,10 +223,8 @@ final class SwitchoverEndpoint {
         return switch (store.write(
                 new DcsEntry.Failover(null), Precondition.at(scheduled.revision()))) {
             case WriteResult.Applied _ -> Response.text(200, "scheduled switchover deleted");
-            case WriteResult.Refused _ ->
-                    Response.text(
-                            409,
-                            "The scheduled switchover was changed concurrently; retry the request");
+            case WriteResult.Refused(String reason) ->
+                    store.refused("scheduled switchover", scheduled, ClusterView::failover, reason);
             case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
         };
     }

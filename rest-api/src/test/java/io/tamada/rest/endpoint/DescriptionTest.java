@@ -50,8 +50,8 @@ class DescriptionTest {
 
             ## Asynchronous commands
 
-            Every protected endpoint except `/failsafe` accepts `async=true`. It then returns 202 as soon as the command starts.
-            The `Location` header names the `/operations/{id}` endpoint that reports the result.
+            Every protected command except `/failsafe` accepts `async=true`. It then returns 202 as soon as the command starts.
+            The `Location` header names the `/operations/{id}` endpoint that reports the result. It needs the same authorization as the command.
 
             ## Other paths and limits
 
@@ -159,7 +159,10 @@ class DescriptionTest {
                 routes.described().stream()
                         .collect(Collectors.partitioningBy(r -> r.method().equals("GET")));
         Set<Guard> forReaders = Set.of(Guard.OPEN, Guard.READS_DETAILS);
-        assertThat(byReading.get(true)).allMatch(r -> forReaders.contains(r.guard()));
+        assertThat(byReading.get(true))
+                .filteredOn(r -> !forReaders.contains(r.guard()))
+                .extracting(Routes.Described::path)
+                .containsExactly("/operations/{id}");
         assertThat(byReading.get(false)).noneMatch(r -> forReaders.contains(r.guard()));
     }
 

@@ -81,8 +81,10 @@ public record ConfigEdit(ClusterDcs dcs) {
             case WriteResult.Refused(String reason) ->
                     new OperationResult(
                             Outcome.REFUSED,
-                            "Config modification aborted due to concurrent changes (%s)"
-                                    .formatted(reason));
+                            stored.equals(dcs.read().view().config())
+                                    ? "The DCS rejected the configuration: " + reason
+                                    : "Config modification aborted due to concurrent changes (%s)"
+                                            .formatted(reason));
             case WriteResult.Unknown(String problem) ->
                     new OperationResult(
                             Outcome.UNKNOWN,
