@@ -159,6 +159,6 @@ class RaftSettingsTest {
         assertThat(new RaftProvider().settings())
                 .filteredOn(StoreSetting::secret)
                 .extracting(StoreSetting::name)
-                .containsExactly("password");
+                .containsExactly("password", "alternate_password");
     }
 }
