@@ -243,6 +243,7 @@ uninstall() {
         eventually on "$host" sh -c '! ls -l /proc/[0-9]*/exe 2>/dev/null | grep tamada'
     done
     # There is no verdict any more.
+    # shellcheck disable=SC2317 # replaces the function that the steps call
     is_healthy() { has_standbys 2; }
 }
 
