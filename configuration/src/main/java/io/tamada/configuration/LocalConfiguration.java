@@ -1,6 +1,7 @@
 package io.tamada.configuration;
 
 import io.tamada.configuration.launch.BackendJars;
+import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.model.ConfigDocument;
@@ -24,13 +25,13 @@ public final class LocalConfiguration {
 
     private final PlacedDocument placed;
     private final Catalogue catalogue;
-    private final List<String> stores;
+    private final DcsProviders providers;
     private final List<Finding> findings;
 
     LocalConfiguration(
             PlacedDocument given, Catalogue catalogue, DcsProviders providers, Findings findings) {
         this.catalogue = catalogue;
-        this.stores = providers.sections();
+        this.providers = providers;
         boolean readable = !findings.refused();
         this.placed = readable ? Interpreter.local(catalogue, given, findings) : given;
         if (readable) {
@@ -43,7 +44,7 @@ public final class LocalConfiguration {
     private LocalConfiguration(LocalConfiguration like, ConfigDocument document) {
         placed = new PlacedDocument(like.placed.source(), document, like.placed.spots());
         catalogue = like.catalogue;
-        stores = like.stores;
+        providers = like.providers;
         findings = like.findings;
     }
 
@@ -73,7 +74,8 @@ public final class LocalConfiguration {
     }
 
     private void checkStore(DcsProviders providers, Findings findings) {
-        List<String> given = stores.stream().filter(s -> placed.document().at(s) != null).toList();
+        List<String> given =
+                providers.sections().stream().filter(s -> placed.document().at(s) != null).toList();
         if (given.isEmpty()) {
             findings.refuse(
                     placed.source(),
@@ -165,10 +167,22 @@ public final class LocalConfiguration {
 
     /// Returns the DCS section to use: the first configured one in alphabetical order.
     public String storeSection() {
-        return stores.stream()
+        return providers.sections().stream()
                 .filter(section -> document().at(section) != null)
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no DCS configured"));
+    }
+
+    /// Returns the [DcsProvider#listenSetting] of the DCS section.
+    public Optional<String> storeListenSetting() {
+        String section = storeSection();
+        return providers.forSection(section).listenSetting(document().section(section));
+    }
+
+    /// Returns the [DcsProvider#peers] of the DCS section.
+    public List<String> storePeers() {
+        String section = storeSection();
+        return providers.forSection(section).peers(document().section(section));
     }
 
     /// Returns the Citus group, or null unless both group and database are set.

@@ -42,13 +42,11 @@ final class OpenPorts {
         if (text(local, section, "password") != null || text(local, section, "certfile") != null) {
             return Optional.empty();
         }
-        return exposed(
-                local,
-                section,
-                text(local, section, "bind_addr") != null ? "bind_addr" : "self_addr",
+        String warning =
                 "the DCS accepts commands without authentication on a non-loopback address; set "
                         + section
-                        + ".password on all members");
+                        + ".password on all members";
+        return local.storeListenSetting().flatMap(key -> exposed(local, section, key, warning));
     }
 
     private static Optional<Finding> exposed(

@@ -72,13 +72,9 @@ final class Preflight {
                 && RunningPostmaster.of(dataDir()).isEmpty()) {
             port("postgresql", "listen");
         }
-        // An embedded DCS has its listen address in one of these settings.
-        String section = configuration.storeSection();
-        if (configuration.document().at(section, "bind_addr") != null) {
-            port(section, "bind_addr");
-        } else if (configuration.document().at(section, "self_addr") != null) {
-            port(section, "self_addr");
-        }
+        configuration
+                .storeListenSetting()
+                .ifPresent(key -> port(configuration.storeSection(), key));
         return findings.subList(before.size(), findings.size());
     }
 

@@ -334,10 +334,8 @@ final class RunningNode implements HostProgram {
         if (checking != null) {
             all.put("upgrade_check", checking);
         }
-        // A member votes in an embedded DCS if it has an address of its own there.
-        all.put(
-                "dcs_voter",
-                live.local().document().at(live.local().storeSection(), "self_addr") != null);
+
+        all.put("dcs_voter", live.local().storeListenSetting().isPresent());
         return all;
     }
 

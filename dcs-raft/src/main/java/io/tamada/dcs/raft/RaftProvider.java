@@ -14,9 +14,11 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.TimeSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import javax.naming.Context;
 
 /// The DCS provider for embedded Raft, configured by the `raft` section.
 ///
@@ -54,6 +56,22 @@ public final class RaftProvider implements DcsProvider {
         } catch (IllegalArgumentException e) {
             return List.of(Errors.text(e));
         }
+    }
+
+    @Override
+    public Optional<String> listenSetting(ConfigDocument section) {
+        if (section.at("self_addr") == null) {
+            return Optional.empty();
+        }
+        boolean binds = !Objects.toString(section.at("bind_addr"), "").isBlank();
+        return Optional.of(binds ? "bind_addr" : "self_addr");
+    }
+
+    @Override
+    public List<String> peers(ConfigDocument section) {
+        return section.at("partner_addrs") instanceof List<?> partners
+                ? partners.stream().map(String::valueOf).toList()
+                : List.of();
     }
 
     @Override

@@ -39,6 +39,18 @@ public interface DcsProvider {
         return List.of();
     }
 
+    /// Returns the setting of the section that has the `host:port` on which this member serves an
+    /// embedded DCS; empty if the member is only a client. Performs no I/O.
+    default Optional<String> listenSetting(ConfigDocument section) {
+        return Optional.empty();
+    }
+
+    /// Returns the `host:port` of the other servers of an embedded DCS, which run on members'
+    /// hosts. Performs no I/O.
+    default List<String> peers(ConfigDocument section) {
+        return List.of();
+    }
+
     /// Opens a DCS client.
     ///
     /// Blocks only to start threads and bind ports. The first call on the client makes the first

@@ -15,7 +15,6 @@ import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.login.Logins;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +114,7 @@ public record DiagnosticContext(
                     });
         }
         if (hosts.isEmpty()) {
-            partners()
+            local.storePeers()
                     .forEach(partner ->
                             HostPort.parse(partner, 0).ifPresent(p -> hosts.addAll(p.hosts())));
         }
@@ -129,21 +128,12 @@ public record DiagnosticContext(
         if (seen != null) {
             known = seen.members().size() + (seen.member(local.name()) == null ? 1 : 0);
         }
-        return Math.max(known, 1 + partners().size());
-    }
-
-    /// Returns the partner addresses of the embedded DCS.
-    private List<String> partners() {
-        List<String> partners = new ArrayList<>();
-        if (local.document().at(local.storeSection(), "partner_addrs") instanceof List<?> list) {
-            list.forEach(each -> partners.add(String.valueOf(each)));
-        }
-        return partners;
+        return Math.max(known, 1 + local.storePeers().size());
     }
 
     /// Whether the members run the DCS themselves, so that it is unreachable until they start.
     boolean storeIsEmbedded() {
-        return local.document().at(local.storeSection(), "self_addr") != null;
+        return local.storeListenSetting().isPresent();
     }
 
     /// Returns a setting of the `postgresql` section.
