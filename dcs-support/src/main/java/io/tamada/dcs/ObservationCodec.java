@@ -5,6 +5,7 @@ import io.tamada.ha.RecordedDecision;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.LeaseGrant;
 import io.tamada.ha.policy.Observation;
+import io.tamada.ha.port.PostgresFacts;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -19,7 +20,12 @@ public final class ObservationCodec {
     private final RecordTree tree;
 
     private ObservationCodec(Leases leases) {
-        this.tree = new RecordTree().with(HeldLease.class, this::lease, map -> lease(map, leases));
+        this.tree = new RecordTree();
+        tree.with(HeldLease.class, this::lease, map -> lease(map, leases))
+                .with(
+                        PostgresFacts.class,
+                        facts -> FlatFacts.write(facts, tree),
+                        map -> FlatFacts.read(map, tree));
     }
 
     /// Recreates a lease from its recorded form.
@@ -63,14 +69,15 @@ public final class ObservationCodec {
     }
 
     public Object observation(Observation seen) {
-        return Objects.requireNonNull(tree.write(seen, Observation.class));
+        return FlatFacts.flattened(
+                (Map<?, ?>) Objects.requireNonNull(tree.write(seen, Observation.class)));
     }
 
     /// Reads an observation.
     ///
     /// @throws JsonException if the tree is not an observation
     public Observation read(Object observation) {
-        if (tree.read(FlatMemory.converted(observation, tree), Observation.class)
+        if (tree.read(FlatFacts.nested(FlatMemory.converted(observation, tree)), Observation.class)
                 instanceof Observation seen) {
             return seen;
         }

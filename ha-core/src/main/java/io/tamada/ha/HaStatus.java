@@ -95,6 +95,9 @@ public record HaStatus(
     }
 
     /// Creates a snapshot whose alarms are known only as text.
+    ///
+    /// @deprecated Use [#builder].
+    @Deprecated(since = "0.5.0")
     public HaStatus(
             String scope,
             MemberSettings member,
@@ -159,6 +162,9 @@ public record HaStatus(
     }
 
     /// Creates a snapshot without a lineage and obstacles.
+    ///
+    /// @deprecated Use [#builder].
+    @Deprecated(since = "0.5.0")
     public HaStatus(
             String scope,
             MemberSettings member,
@@ -217,6 +223,44 @@ public record HaStatus(
                 turnTimes,
                 Lineage.UNKNOWN,
                 Set.of());
+    }
+
+    /// Starts with the snapshot of a member that has not run an HA cycle yet.
+    public static HaStatusBuilder builder(
+            String scope, MemberSettings member, ClusterSettings settings) {
+        return new HaStatusBuilder(scope, member, settings);
+    }
+
+    /// Starts with the values of this snapshot.
+    public HaStatusBuilder toBuilder() {
+        return builder(scope, member, settings)
+                .tags(tags)
+                .view(view)
+                .viewAtNanos(viewAtNanos)
+                .storeSeenAt(storeSeenAt)
+                .storeReachable(storeReachable)
+                .postgres(postgres)
+                .state(state)
+                .role(role)
+                .systemId(systemId)
+                .pendingRestart(pendingRestart)
+                .scheduledRestart(scheduledRestart)
+                .leaseEdgeNanos(leaseEdgeNanos)
+                .failsafeActive(failsafeActive)
+                .watchdogFailed(watchdogFailed)
+                .alarm(alarm)
+                .generation(generation)
+                .task(task)
+                .taskDetail(taskDetail)
+                .rule(rule)
+                .decision(decision)
+                .turnAtNanos(turnAtNanos)
+                .nextTurnNanos(nextTurnNanos)
+                .decisionsByRule(decisionsByRule)
+                .turnTimes(turnTimes)
+                .lineage(lineage)
+                .obstacles(obstacles)
+                .alarms(alarms);
     }
 
     /// Whether this member holds the leader lease, or leads by failsafe consent, at the given time.

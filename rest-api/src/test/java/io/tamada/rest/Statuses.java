@@ -2,6 +2,7 @@ package io.tamada.rest;
 
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.TurnTimes;
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -222,41 +223,43 @@ public final class Statuses {
     }
 
     public HaStatus build() {
-        return new HaStatus(
-                "batman",
-                MemberSettings.of(
-                        name,
-                        "http://127.0.0.1:8008/patroni",
-                        "postgres://127.0.0.1:5432/postgres"),
-                tags,
-                settings,
-                view,
-                now - viewAge,
-                seen,
-                true,
-                postgres,
-                state,
-                role,
-                SYSTEM,
-                pending,
-                scheduled,
-                leaseLeft == null ? null : Long.valueOf(now + leaseLeft),
-                failsafe,
-                watchdogFailed,
-                alarm,
-                generation,
-                task,
-                null,
-                "LEADER_HOLDS",
-                "hold",
-                now,
-                now + nextTurnIn,
-                Map.of("LEADER_HOLDS", 3L),
-                new TurnTimes(
-                        7,
-                        Duration.ofMillis(1500),
-                        Duration.ofMillis(2),
-                        Duration.ofMillis(30),
-                        Duration.ofMillis(4)));
+        return HaStatus.builder(
+                        "batman",
+                        MemberSettings.of(
+                                name,
+                                "http://127.0.0.1:8008/patroni",
+                                "postgres://127.0.0.1:5432/postgres"),
+                        settings)
+                .tags(tags)
+                .view(view)
+                .viewAtNanos(now - viewAge)
+                .storeSeenAt(seen)
+                .storeReachable(true)
+                .postgres(postgres)
+                .state(state)
+                .role(role)
+                .systemId(SYSTEM)
+                .pendingRestart(pending)
+                .scheduledRestart(scheduled)
+                .leaseEdgeNanos(leaseLeft == null ? null : Long.valueOf(now + leaseLeft))
+                .failsafeActive(failsafe)
+                .watchdogFailed(watchdogFailed)
+                .alarm(alarm)
+                .generation(generation)
+                .task(task)
+                .rule("LEADER_HOLDS")
+                .decision("hold")
+                .turnAtNanos(now)
+                .nextTurnNanos(now + nextTurnIn)
+                .decisionsByRule(Map.of("LEADER_HOLDS", 3L))
+                .turnTimes(
+                        new TurnTimes(
+                                7,
+                                Duration.ofMillis(1500),
+                                Duration.ofMillis(2),
+                                Duration.ofMillis(30),
+                                Duration.ofMillis(4)))
+                .alarms(Alarm.parse(null, alarm))
+                .build();
     }
 }

@@ -13,6 +13,7 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.TimelineOrigin;
+import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.upgrade.UpgradeView;
@@ -35,17 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// @param task the background task
 /// @param requests the pending operator requests, oldest first
 /// @param watchdogHealthy false if a required watchdog is unavailable
-/// @param storage a fault of the data storage; null if none is known
-/// @param missingWal WAL that a standby needs and its upstream has removed; null if none is known
-/// @param data other properties of the data directory
-/// @param origin what is stored with the data about its timeline; null for nothing
+/// @param facts what else is known about the server and its data
 /// @param upgrade the state of a major upgrade
 /// @param site the site of the local member; null for none
-/// @param commitsWait whether commits are known to wait for a synchronous standby
-/// @param asynchronousDefaults whether a role or a database may commit without waiting for one
-/// @param recoveryConflict whether a standby's replay waits for a query
-/// @param hostFault what keeps the agent from reading or starting the server; null for nothing
-/// @param health other properties of the server
 /// @param ping the failsafe consent last given to a primary; null if there is none
 /// @param leaving whether the agent is shutting down
 /// @param evidence the responses and outcomes of this HA cycle
@@ -64,17 +57,9 @@ public record Observation(
         TaskView task,
         List<PendingRequest> requests,
         boolean watchdogHealthy,
-        @Nullable StorageFault storage,
-        @Nullable MissingWal missingWal,
-        DataFacts data,
-        @Nullable TimelineOrigin origin,
+        PostgresFacts facts,
         UpgradeView upgrade,
         @Nullable String site,
-        boolean commitsWait,
-        boolean asynchronousDefaults,
-        boolean recoveryConflict,
-        @Nullable HostFault hostFault,
-        ServerHealth health,
         @Nullable FailsafePromise ping,
         boolean leaving,
         Evidence evidence,
@@ -84,9 +69,7 @@ public record Observation(
 
     public Observation {
         requests = List.copyOf(requests);
-        // Journals of earlier releases do not have these.
-        data = Objects.requireNonNullElse(data, DataFacts.NONE);
-        health = Objects.requireNonNullElse(health, ServerHealth.UNKNOWN);
+        // Journals of earlier releases do not have this.
         upgrade = Objects.requireNonNullElse(upgrade, UpgradeView.NONE);
     }
 
@@ -105,23 +88,51 @@ public record Observation(
                 task,
                 List.of(),
                 watchdogHealthy,
-                storage,
-                missingWal,
-                data,
-                origin,
+                facts,
                 upgrade,
                 site,
-                commitsWait,
-                asynchronousDefaults,
-                recoveryConflict,
-                hostFault,
-                health,
                 ping,
                 leaving,
                 Evidence.NONE,
                 memory,
                 now,
                 wall);
+    }
+
+    public @Nullable StorageFault storage() {
+        return facts.storageFault();
+    }
+
+    public @Nullable MissingWal missingWal() {
+        return facts.missingWal();
+    }
+
+    public DataFacts data() {
+        return facts.data();
+    }
+
+    public ServerHealth health() {
+        return facts.health();
+    }
+
+    public @Nullable TimelineOrigin origin() {
+        return facts.origin();
+    }
+
+    public boolean commitsWait() {
+        return facts.commitsWait();
+    }
+
+    public boolean asynchronousDefaults() {
+        return facts.asynchronousDefaults();
+    }
+
+    public boolean recoveryConflict() {
+        return facts.recoveryConflict();
+    }
+
+    public @Nullable HostFault hostFault() {
+        return facts.hostFault();
     }
 
     /// Returns the state of the DCS; null if it is unreachable.

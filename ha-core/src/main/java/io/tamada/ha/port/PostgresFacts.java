@@ -6,6 +6,8 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.TimelineOrigin;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a [PostgresControl] knows beside the state of the server. A new fact is added here, and
@@ -22,20 +24,31 @@ public final class PostgresFacts {
     private final @Nullable HostFault hostFault;
 
     private PostgresFacts(Builder b) {
-        storageFault = b.control.storageFault();
-        missingWal = b.control.missingWal();
-        data = b.control.dataFacts();
-        health = b.control.health();
-        origin = b.control.timelineOrigin();
-        commitsWait = b.control.commitsWait();
+        storageFault = b.storageFault;
+        missingWal = b.missingWal;
+        data = b.data;
+        health = b.health;
+        origin = b.origin;
+        commitsWait = b.commitsWait;
         asynchronousDefaults = b.asynchronousDefaults;
-        hostFault = b.hostFault;
         recoveryConflict = b.recoveryConflict;
+        hostFault = b.hostFault;
+    }
+
+    /// Starts with nothing known.
+    public static Builder builder() {
+        return new Builder();
     }
 
     /// Starts with the facts for which the control has methods.
     public static Builder builder(PostgresControl control) {
-        return new Builder(control);
+        return builder()
+                .storageFault(control.storageFault())
+                .missingWal(control.missingWal())
+                .data(control.dataFacts())
+                .health(control.health())
+                .origin(control.timelineOrigin())
+                .commitsWait(control.commitsWait());
     }
 
     /// Returns these facts with the answers of a control that may override those methods.
@@ -94,15 +107,76 @@ public final class PostgresFacts {
         return recoveryConflict;
     }
 
-    /// Collects the facts for which [PostgresControl] has no method.
+    private List<@Nullable Object> values() {
+        return Arrays.asList(
+                storageFault,
+                missingWal,
+                data,
+                health,
+                origin,
+                commitsWait,
+                asynchronousDefaults,
+                recoveryConflict,
+                hostFault);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof PostgresFacts that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "PostgresFacts" + values();
+    }
+
+    /// Collects the facts. The journal stores each under the name of its method here.
     public static final class Builder {
-        private final PostgresControl control;
+        private @Nullable StorageFault storageFault;
+        private @Nullable MissingWal missingWal;
+        private DataFacts data = DataFacts.NONE;
+        private ServerHealth health = ServerHealth.UNKNOWN;
+        private @Nullable TimelineOrigin origin;
+        private boolean commitsWait;
         private boolean asynchronousDefaults;
         private boolean recoveryConflict;
         private @Nullable HostFault hostFault;
 
-        private Builder(PostgresControl control) {
-            this.control = control;
+        private Builder() {}
+
+        public Builder storageFault(@Nullable StorageFault value) {
+            storageFault = value;
+            return this;
+        }
+
+        public Builder missingWal(@Nullable MissingWal value) {
+            missingWal = value;
+            return this;
+        }
+
+        public Builder data(DataFacts value) {
+            data = value;
+            return this;
+        }
+
+        public Builder health(ServerHealth value) {
+            health = value;
+            return this;
+        }
+
+        public Builder origin(@Nullable TimelineOrigin value) {
+            origin = value;
+            return this;
+        }
+
+        public Builder commitsWait(boolean value) {
+            commitsWait = value;
+            return this;
         }
 
         public Builder asynchronousDefaults(boolean value) {
@@ -110,13 +184,13 @@ public final class PostgresFacts {
             return this;
         }
 
-        public Builder hostFault(@Nullable HostFault value) {
-            hostFault = value;
+        public Builder recoveryConflict(boolean value) {
+            recoveryConflict = value;
             return this;
         }
 
-        public Builder recoveryConflict(boolean value) {
-            recoveryConflict = value;
+        public Builder hostFault(@Nullable HostFault value) {
+            hostFault = value;
             return this;
         }
 

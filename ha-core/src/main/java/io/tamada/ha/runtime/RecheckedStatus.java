@@ -41,36 +41,6 @@ final class RecheckedStatus {
     }
 
     private static HaStatus with(HaStatus s, LocalPostgres postgres, @Nullable String generation) {
-        return new HaStatus(
-                s.scope(),
-                s.member(),
-                s.tags(),
-                s.settings(),
-                s.view(),
-                s.viewAtNanos(),
-                s.storeSeenAt(),
-                s.storeReachable(),
-                postgres,
-                s.state(),
-                s.role(),
-                s.systemId(),
-                s.pendingRestart(),
-                s.scheduledRestart(),
-                s.leaseEdgeNanos(),
-                s.failsafeActive(),
-                s.watchdogFailed(),
-                s.alarm(),
-                generation,
-                s.task(),
-                s.taskDetail(),
-                s.rule(),
-                s.decision(),
-                s.turnAtNanos(),
-                s.nextTurnNanos(),
-                s.decisionsByRule(),
-                s.turnTimes(),
-                s.lineage(),
-                s.obstacles(),
-                s.alarms());
+        return s.toBuilder().postgres(postgres).generation(generation).build();
     }
 }

@@ -15,10 +15,8 @@ import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
@@ -105,34 +103,11 @@ final class StatusPublisher {
 
     private HaStatus before() {
         long now = context.time().nanos();
-        return new HaStatus(
-                context.scope(),
-                observer.me(),
-                observer.me().tags(),
-                observer.settings(),
-                null,
-                now,
-                null,
-                false,
-                new LocalPostgres.NoData("not probed yet"),
-                PostgresState.STOPPED,
-                MemberRole.UNINITIALIZED,
-                null,
-                PendingRestart.NONE,
-                null,
-                null,
-                false,
-                false,
-                null,
-                null,
-                null,
-                null,
-                "",
-                "starting",
-                now,
-                now,
-                Map.of(),
-                TurnTimes.NONE);
+        return HaStatus.builder(context.scope(), observer.me(), observer.settings())
+                .viewAtNanos(now)
+                .turnAtNanos(now)
+                .nextTurnNanos(now)
+                .build();
     }
 
     HaStatus status() {
@@ -312,42 +287,45 @@ final class StatusPublisher {
         reported.addAll(context.store().problems());
         reported.addAll(context.problems().get());
         List<Alarm> current = alarms.of(seen, step, postgres, reported);
-        return new HaStatus(
-                context.scope(),
-                seen.me(),
-                tags,
-                seen.settings(),
-                observer.lastView(),
-                observer.lastViewNanos(),
-                observer.lastViewWall(),
-                seen.view() != null,
-                postgres,
-                MemberStates.state(postgres, task, tasks.state(), seen.settings().paused()),
-                MemberStates.role(postgres, keepsRole, seen.settings().isStandbyCluster()),
-                postgres.systemId(),
-                server == null ? PendingRestart.NONE : server.pendingRestart(),
-                memory.requests().scheduledRestart(),
-                expiryNanos(step),
-                memory.lease().consentUntilNanos() != 0
-                        || (seen.view() == null && seen.bindingPromise() != null),
-                suspended || !obstacles.isEmpty(),
-                Alarms.text(current),
-                suspended ? null : last.generation(),
-                suspended
-                        ? "major upgrade"
-                        : task instanceof TaskView.Running(var running, _, _)
-                                ? running.title()
-                                : null,
-                suspended ? memory.upgrade().activity().text() : tasks.detail(),
-                step.decision().rule().label(),
-                step.says(),
-                last.atNanos(),
-                last.nextNanos(),
-                journal.counts(),
-                last.times(),
-                suspended && !postgres.isUp() ? Lineage.UNKNOWN : seen.data().lineage().recent(),
-                obstacles,
-                current);
+        return HaStatus.builder(context.scope(), seen.me(), seen.settings())
+                .tags(tags)
+                .view(observer.lastView())
+                .viewAtNanos(observer.lastViewNanos())
+                .storeSeenAt(observer.lastViewWall())
+                .storeReachable(seen.view() != null)
+                .postgres(postgres)
+                .state(MemberStates.state(postgres, task, tasks.state(), seen.settings().paused()))
+                .role(MemberStates.role(postgres, keepsRole, seen.settings().isStandbyCluster()))
+                .systemId(postgres.systemId())
+                .pendingRestart(server == null ? PendingRestart.NONE : server.pendingRestart())
+                .scheduledRestart(memory.requests().scheduledRestart())
+                .leaseEdgeNanos(expiryNanos(step))
+                .failsafeActive(
+                        memory.lease().consentUntilNanos() != 0
+                                || (seen.view() == null && seen.bindingPromise() != null))
+                .watchdogFailed(suspended || !obstacles.isEmpty())
+                .alarm(Alarms.text(current))
+                .generation(suspended ? null : last.generation())
+                .task(
+                        suspended
+                                ? "major upgrade"
+                                : task instanceof TaskView.Running(var running, _, _)
+                                        ? running.title()
+                                        : null)
+                .taskDetail(suspended ? memory.upgrade().activity().text() : tasks.detail())
+                .rule(step.decision().rule().label())
+                .decision(step.says())
+                .turnAtNanos(last.atNanos())
+                .nextTurnNanos(last.nextNanos())
+                .decisionsByRule(journal.counts())
+                .turnTimes(last.times())
+                .lineage(
+                        suspended && !postgres.isUp()
+                                ? Lineage.UNKNOWN
+                                : seen.data().lineage().recent())
+                .obstacles(obstacles)
+                .alarms(current)
+                .build();
     }
 
     // ---- member key

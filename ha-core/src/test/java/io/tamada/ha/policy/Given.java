@@ -53,6 +53,7 @@ import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PeerClient.FailsafePing;
+import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -686,17 +687,19 @@ final class Given {
                 task,
                 requests,
                 watchdogHealthy,
-                storage,
-                missingWal,
-                data,
-                origin,
+                PostgresFacts.builder()
+                        .storageFault(storage)
+                        .missingWal(missingWal)
+                        .data(data)
+                        .health(health)
+                        .origin(origin)
+                        .commitsWait(commitsWait)
+                        .asynchronousDefaults(asynchronousDefaults)
+                        .recoveryConflict(recoveryConflict)
+                        .hostFault(hostFault)
+                        .build(),
                 new UpgradeView(UpgradeCodec.decode(view), view.systemId(), local, orphaned, step),
                 Sites.of(view, A),
-                commitsWait,
-                asynchronousDefaults,
-                recoveryConflict,
-                hostFault,
-                health,
                 ping,
                 leaving,
                 evidence,

@@ -7,11 +7,9 @@ import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Evidence;
@@ -21,6 +19,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.upgrade.UpgradeView;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,19 +109,15 @@ class AlarmsTest {
                         TaskView.IDLE,
                         List.of(),
                         true,
-                        storageFault == null
-                                ? null
-                                : new StorageFault(storageFault, true, Duration.ZERO),
-                        null,
-                        DataFacts.NONE,
-                        null,
+                        PostgresFacts.builder()
+                                .storageFault(
+                                        storageFault == null
+                                                ? null
+                                                : new StorageFault(
+                                                        storageFault, true, Duration.ZERO))
+                                .build(),
                         UpgradeView.NONE,
                         null,
-                        false,
-                        false,
-                        false,
-                        null,
-                        ServerHealth.UNKNOWN,
                         null,
                         false,
                         Evidence.NONE,

@@ -6,11 +6,9 @@ import io.tamada.ha.JournalEntry;
 import io.tamada.ha.RecordedDecision;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Memory;
@@ -18,6 +16,7 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.upgrade.UpgradeView;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.InMemoryStore;
@@ -89,17 +88,9 @@ class JournalFileTest {
                 TaskView.IDLE,
                 List.of(),
                 true,
-                null,
-                null,
-                DataFacts.NONE,
-                null,
+                PostgresFacts.builder().build(),
                 UpgradeView.NONE,
                 null,
-                false,
-                false,
-                false,
-                null,
-                ServerHealth.UNKNOWN,
                 null,
                 false,
                 Evidence.NONE,
