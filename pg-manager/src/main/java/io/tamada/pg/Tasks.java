@@ -155,7 +155,7 @@ final class Tasks {
             }
             case PostgresTask.Rewind(Upstream source) -> {
                 TaskResult result =
-                        delivery.excluding(() -> rewind.run(instance, source, progress));
+                        delivery.excluding(instance, () -> rewind.run(instance, source, progress));
                 memory.taskProblems.rewindEnded(rewindAlarm(instance, result));
                 yield result;
             }
@@ -164,6 +164,7 @@ final class Tasks {
                     copySlots(instance, leader, names, progress, fence);
             case PostgresTask.Reinitialize(Upstream source, boolean baseBackupOnly) ->
                     delivery.excluding(
+                            instance,
                             () -> reinitialize(instance, source, baseBackupOnly, progress));
         };
     }

@@ -25,7 +25,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -181,6 +183,52 @@ class ArchiveDeliveryTest extends ServerFixture {
         assertThat(archive().resolve("00000002.history"))
                 .as("the other member's backlog")
                 .doesNotExist();
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(booleans = {false, true})
+    void aSlowCommandIsStoppedOnlyIfSomethingWaitsForIt(boolean agentStops) throws Exception {
+        Path begun = folder.resolve("begun");
+        Path gate = folder.resolve("gate");
+        Files.createDirectory(archive());
+        // Only the agent runs it on a standby. It counts tenths of a second while the gate is shut.
+        String slow =
+                "test -e standby.signal && until test -e %2$s; do printf . >>%1$s; sleep 0.1; done && cp %%p %3$s/%%f"
+                        .formatted(begun, gate, archive());
+        TestServer one =
+                server(
+                        "one",
+                        Map.of(
+                                "parameters",
+                                parameters(Map.of("archive_mode", "on", "archive_command", slow))));
+        TestServer two = archiving("two");
+        one.bootstrap(two);
+        List<String> backlog = fill(one, 1);
+        one.succeed(FAST);
+        promote(two);
+        follow(one, two);
+        one.configure(Map.of("postgresql", Map.of("pg_ctl_timeout", 2)));
+        one.await("the command", _ -> begun.toFile().length() > 0);
+        Set<ProcessHandle> first = commandsWith(gate);
+
+        if (agentStops) {
+            assertThat(one.manager.finishArchiving()).contains("not archived");
+            assertThat(first).isNotEmpty().noneMatch(ProcessHandle::isAlive);
+        } else {
+            one.await("twice pg_ctl_timeout", _ -> begun.toFile().length() > 40);
+            assertThat(first).anyMatch(ProcessHandle::isAlive);
+            Files.createFile(gate);
+            awaitArchived(one, backlog);
+        }
+    }
+
+    private static Set<ProcessHandle> commandsWith(Path argument) {
+        return ProcessHandle.current()
+                .children()
+                .filter(child ->
+                        child.info().commandLine().orElse("").contains(argument.toString()))
+                .collect(Collectors.toSet());
     }
 
     @Test

@@ -8,8 +8,10 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
+import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +131,49 @@ class LogicalSlotCopyTest extends ServerFixture {
                         true);
         assertThat(standby.apply(new PostgresOrder.SyncSlots(plan))).isEqualTo(OrderResult.DONE);
         TestServer.awaitTrue("the copy is dropped", () -> slots().isEmpty());
+    }
+
+    @Test
+    @Tag("full")
+    void aSlowStepFailsNeitherItsOwnCopyNorTheNext() throws Exception {
+        leader.sql("SELECT pg_drop_replication_slot('events')");
+        leader.sql("CREATE DATABASE shop");
+        Set<String> names = Set.of("first", "second");
+        try (Connection shop = leader.manager.connect("shop", TestServer.PATIENCE)) {
+            for (String name : names) {
+                Sql.execute(shop, CREATE.replace("events", name));
+            }
+            standby.succeed(new PostgresTask.CopyLogicalSlots(leader.upstream(), names));
+            // The standby replays this lock, which holds up every step in that database.
+            Sql.execute(shop, "BEGIN; DROP VIEW pg_catalog.pg_replication_slots");
+            leader.sql("CREATE TABLE public.flushes_the_lock ()");
+            Lsn now = Lsn.parse(leader.sql("SELECT pg_current_wal_flush_lsn()"));
+            standby.await("replay", _ -> !standby.standby().replayed().isBefore(now));
+            SlotPlan.Wanted wanted =
+                    new SlotPlan.Wanted(
+                            new SlotDefinition.Logical("shop", "test_decoding", null), now, false);
+            SlotPlan plan =
+                    new SlotPlan(Map.of("first", wanted, "second", wanted), List.of(), false, true);
+
+            assertThat(standby.apply(new PostgresOrder.SyncSlots(plan)))
+                    .isEqualTo(OrderResult.DONE);
+            TestServer.awaitTrue(
+                    "a step has outlasted the timeout of an ordinary query",
+                    () ->
+                            standby.sql(
+                                            "SELECT count(*) FROM pg_stat_activity WHERE datname = 'shop' AND wait_event_type = 'Lock' AND now() - query_start > '6 s'")
+                                    .equals("1"));
+            Sql.execute(shop, "ROLLBACK");
+
+            TestServer.awaitTrue(
+                    "both copies have advanced",
+                    () ->
+                            standby.sql(
+                                            "SELECT count(*) FROM pg_replication_slots WHERE confirmed_flush_lsn >= '"
+                                                    + now
+                                                    + "'")
+                                    .equals("2"));
+        }
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,10 @@ public final class Delivery implements AutoCloseable {
 
     /// How long a backlog is normal after a change of roles, and how long it may delay a rewind.
     private static final Duration GRACE = Duration.ofSeconds(10);
+
+    /// A command that is stopped can leave half a file in the archive. So a round, which nothing
+    /// waits for, gives up only on one that hangs.
+    private static final Duration ROUND_COMMAND_TIMEOUT = Duration.ofHours(1);
 
     /// The archive may refuse one file and take the next. After this many segments it is taken to
     /// be down.
@@ -124,7 +129,7 @@ public final class Delivery implements AutoCloseable {
     private void round(PostgresInstance instance, LocalPostgres seen, Spool spool)
             throws IOException, InterruptedException {
         Backlog backlog = new Backlog(instance);
-        ArchiveCommands commands = new ArchiveCommands(instance);
+        ArchiveCommands commands = new ArchiveCommands(instance, ROUND_COMMAND_TIMEOUT);
         boolean listed = Files.exists(backlog.file());
         boolean active = listed || report != null;
         boolean runs = seen.running() != null;
@@ -194,8 +199,7 @@ public final class Delivery implements AutoCloseable {
         void archived(String name) throws IOException;
     }
 
-    /// A command is never interrupted, because it could leave half a file in the archive.
-    ///
+    /// @param ends is asked between two files, and does not stop a command
     /// @return the first error; null if there was none
     private static @Nullable String deliver(
             ArchiveCommands commands,
@@ -252,7 +256,7 @@ public final class Delivery implements AutoCloseable {
                                                         ? " (and " + (names.size() - 1) + " more)"
                                                         : "",
                                                 error == null ? "" : ": " + error),
-                                "repair archiving, and the agent delivers it; if the archive has a file of that name already, or its timeline was abandoned, delete "
+                                "repair archiving, and the agent delivers it; if the archive has a complete copy already, or its timeline was abandoned, delete "
                                         + queue.ready(first)));
     }
 
@@ -265,9 +269,22 @@ public final class Delivery implements AutoCloseable {
         report = problems.isEmpty() ? null : new Report(problems, from);
     }
 
+    /// Waits for the round, which ends after its present command. That command now gets only
+    /// `pg_ctl_timeout`.
+    private void takeTurn(PostgresInstance instance) throws InterruptedException {
+        long timeout = Math.max(RETRY.toMillis(), instance.settings.startTimeout.toMillis());
+        while (!turn.tryAcquire(timeout, TimeUnit.MILLISECONDS)) {
+            runner.running()
+                    .keySet()
+                    .forEach(command ->
+                            ProcessHandle.of(command.pid()).ifPresent(CommandRunner::killTree));
+        }
+    }
+
     /// Runs a task while no round does.
-    public TaskResult excluding(Replacement task) throws InterruptedException {
-        turn.acquire();
+    public TaskResult excluding(PostgresInstance instance, Replacement task)
+            throws InterruptedException {
+        takeTurn(instance);
         try {
             return task.run();
         } finally {
@@ -353,7 +370,7 @@ public final class Delivery implements AutoCloseable {
     ///
     /// @return why some WAL is not archived; null if all is
     public @Nullable String finish(PostgresInstance instance) throws InterruptedException {
-        turn.acquire();
+        takeTurn(instance);
         try {
             Backlog backlog = new Backlog(instance);
             if (deliverableBelow == Integer.MAX_VALUE) {

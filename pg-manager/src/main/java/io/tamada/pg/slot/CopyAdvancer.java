@@ -25,6 +25,10 @@ final class CopyAdvancer {
     /// Enough for a few slots, so that the next probe sees them advanced.
     private static final Duration BRIEF_WAIT = Duration.ofMillis(100);
 
+    /// A timeout closes the connection, which fails the database's other slots too, and the server
+    /// goes on decoding. So it is only for a server that will never respond.
+    private static final Duration TIMEOUT = Duration.ofHours(6);
+
     private final Job job;
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
@@ -56,8 +60,7 @@ final class CopyAdvancer {
     }
 
     private void advanceIn(PostgresInstance instance, String database, List<Copy> copies) {
-        try (Connection there = Sql.open(instance.local().into(database))) {
-            Sql.execute(there, "SET statement_timeout TO 0");
+        try (Connection there = Sql.open(instance.local().into(database).withTimeout(TIMEOUT))) {
             for (Copy copy : copies) {
                 advanceOne(there, copy);
             }

@@ -23,10 +23,19 @@ public final class ArchiveCommands {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("%([pfr%])");
 
-    private final PostgresInstance instance;
+    private static final System.Logger LOG = System.getLogger(ArchiveCommands.class.getName());
 
+    private final PostgresInstance instance;
+    private final Duration archiveTimeout;
+
+    /// For a caller that something waits for: `archive_command` gets `pg_ctl_timeout`.
     public ArchiveCommands(PostgresInstance instance) {
+        this(instance, instance.settings.startTimeout);
+    }
+
+    public ArchiveCommands(PostgresInstance instance, Duration archiveTimeout) {
         this.instance = instance;
+        this.archiveTimeout = archiveTimeout;
     }
 
     /// Archives all WAL up to the shutdown checkpoint of the stopped server. PostgreSQL does not
@@ -113,7 +122,13 @@ public final class ArchiveCommands {
                 runner.runInSession(
                         ServerShell.command(
                                 instance, command, String.valueOf(file.getFileName()), file, true),
-                        instance.settings.startTimeout);
+                        archiveTimeout);
+        if (result.exitCode() == CommandResult.TIMED_OUT || result.exitCode() > 128) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "archive_command for {0} was stopped; if it has left an incomplete file in the archive, delete that file",
+                    file.getFileName());
+        }
         return result.succeeded()
                 ? null
                 : new CommandResult(result.exitCode(), "", "")
