@@ -7,10 +7,14 @@ import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
@@ -34,14 +38,47 @@ public final class AdjacentBackends {
         }
         try {
             List<URL> found = new ArrayList<>();
-            for (Path jar : beside(Path.of(classPath).toRealPath())) {
-                found.add(jar.toUri().toURL());
+            Path program = Path.of(classPath).toRealPath();
+            Set<String> owners = trustedOwners(program);
+            for (Path jar : beside(program)) {
+                if (isTrusted(jar, owners)) {
+                    found.add(jar.toUri().toURL());
+                } else {
+                    // Logging has not been set up yet.
+                    System.err.printf(
+                            "Warning: %s is not loaded, because another user can change it; give it the owner of %s, and remove write access for others%n",
+                            jar, program);
+                }
             }
             ClassLoader loader = new URLClassLoader(found.toArray(URL[]::new), own);
             Thread.currentThread().setContextClassLoader(loader);
             return loader;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot list the jars beside " + classPath, e);
+        }
+    }
+
+    /// Returns the users who can run code in this process anyway.
+    static Set<String> trustedOwners(Path program) throws IOException {
+        return Set.copyOf(
+                List.of(
+                        "root",
+                        System.getProperty("user.name", ""),
+                        Files.getOwner(program).getName(),
+                        Files.getOwner(Objects.requireNonNull(program.getParent())).getName()));
+    }
+
+    /// In a directory such as `/tmp`, anybody can put a jar or a link beside the program.
+    static boolean isTrusted(Path jar, Set<String> owners) {
+        try {
+            PosixFileAttributes file = Files.readAttributes(jar, PosixFileAttributes.class);
+            return owners.contains(file.owner().getName())
+                    && owners.contains(Files.getOwner(jar, LinkOption.NOFOLLOW_LINKS).getName())
+                    && !file.permissions().contains(PosixFilePermission.OTHERS_WRITE);
+        } catch (IOException _) {
+            return false;
+        } catch (UnsupportedOperationException _) { // tamadactl also runs on Windows.
+            return true;
         }
     }
 

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -47,6 +49,19 @@ class AdjacentBackendsTest {
         Files.writeString(folder.resolve("broken.jar"), "no archive");
 
         assertThat(AdjacentBackends.beside(program)).containsExactly(own, foreign);
+    }
+
+    @Test
+    void aJarThatAnotherUserCanChangeIsNotTrusted() throws IOException {
+        Path backend = jar("backend.jar", SERVICE);
+        Set<String> owners = AdjacentBackends.trustedOwners(jar("agent.jar", "a"));
+        Files.setPosixFilePermissions(backend, PosixFilePermissions.fromString("rw-rw-r--"));
+
+        assertThat(AdjacentBackends.isTrusted(backend, owners)).isTrue();
+        assertThat(AdjacentBackends.isTrusted(backend, Set.of("somebody-else"))).isFalse();
+
+        Files.setPosixFilePermissions(backend, PosixFilePermissions.fromString("rw-rw-rw-"));
+        assertThat(AdjacentBackends.isTrusted(backend, owners)).isFalse();
     }
 
     @Test
