@@ -62,6 +62,7 @@
     <module>examples/jdbc-spring-boot</module>
     <module>dist</module>
     <module>examples/embed-minimal</module>
+    <module>examples/embed-engine</module>
     <module>examples/cluster-observer</module>
     <module>examples/junit-cluster</module>
     <module>examples/custom-backend</module>
