@@ -19,6 +19,6 @@ module io.tamada.dcs {
             io.tamada.pg,
             io.tamada.rest;
     exports io.tamada.dcs.zone to
-            io.tamada.client,
+            io.tamada.ctl,
             io.tamada.pg;
 }

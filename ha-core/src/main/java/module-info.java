@@ -45,6 +45,7 @@ module io.tamada.ha {
     exports io.tamada.ha.limits to
             io.tamada.client,
             io.tamada.configuration,
+            io.tamada.ctl,
             io.tamada.node,
             io.tamada.pg,
             io.tamada.rest;

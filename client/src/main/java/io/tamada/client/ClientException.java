@@ -31,6 +31,18 @@ public class ClientException extends RuntimeException {
         }
     }
 
+    /// The request is invalid in the current state of the cluster, and has changed nothing. The
+    /// methods of [ClusterClient] that return an [OperationResult] report this as
+    /// [Outcome#REFUSED].
+    public static final class InvalidRequest extends ClientException {
+        private static final long serialVersionUID = 1L;
+
+        /// @param reason a one-line description for the operator
+        public InvalidRequest(String reason) {
+            super(reason);
+        }
+    }
+
     /// The DCS did not serve the request. A later call may succeed. A change may have been applied.
     public static final class Unavailable extends ClientException {
 

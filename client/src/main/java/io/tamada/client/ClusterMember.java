@@ -1,7 +1,6 @@
 package io.tamada.client;
 
 import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.UrlAddress;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import java.util.Locale;
@@ -38,7 +37,7 @@ public record ClusterMember(
     }
 
     static ClusterMember of(GroupView view, MemberStatus member) {
-        UrlAddress address = UrlAddress.of(member.connUrl());
+        ServerAddress address = ServerAddress.of(member.connUrl());
         Lsn position = member.position();
         Long lag =
                 position == null || position.isZero()

@@ -2,7 +2,6 @@ package io.tamada.client;
 
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.Pauses;
 import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.Errors;
@@ -35,7 +34,7 @@ final class ClusterWatch implements Subscription {
     private void follow() {
         List<Object> reported = null;
         boolean failing = false;
-        while (!closed && Pauses.inRealTime(POLL_INTERVAL, changed)) {
+        while (!closed && Sleeper.REAL_TIME.sleep(POLL_INTERVAL, changed)) {
             changed.drainPermits();
             try {
                 GroupView group = dcs.read();

@@ -87,6 +87,9 @@ final class Validator {
         Optional<String> nearest = NearestName.of(key, branch.children.keySet());
         if (elsewhere.isPresent()) {
             findings.notice(place, shown, "has no effect here; move it to " + elsewhere.get());
+        } else if (branch.children.keySet().stream().anyMatch(name -> key.startsWith(name + "."))) {
+            findings.invalid(
+                    place, shown, "a key with dots has no effect; write it as nested keys");
         } else if (nearest.isPresent()) {
             List<String> meant = new ArrayList<>(path.subList(0, path.size() - 1));
             meant.add(nearest.get());

@@ -1,15 +1,9 @@
 package io.tamada.ctl;
 
+import io.tamada.client.ClientBuilder;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClientSettings;
-import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.ClusterReading;
-import io.tamada.client.internal.DcsUrl;
-import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.HttpMemberApi;
-import io.tamada.client.internal.InputNames;
-import io.tamada.client.internal.MemberApi;
 import io.tamada.ctl.output.MemberTable;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.TimeText;
@@ -20,6 +14,7 @@ import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,15 +22,20 @@ import org.jspecify.annotations.Nullable;
 /// connections that are created from them on first use.
 public final class Ctl implements AutoCloseable {
 
+    /// For progress lines without a timestamp.
+    public static final Supplier<String> NO_PREFIX = () -> "";
+
     /// The key of the DCS URL in old `patronictl` configuration files.
     private static final String OLD_STORE_URL = "dcs_api";
 
+    private static final String FROM_AGENTS =
+            "The DCS is unavailable. This is what the agents report, and the list of members may be outdated.";
+
     private final HostEnvironment host;
     private final GlobalOptions options;
-    private final List<ClusterDcs> opened = new ArrayList<>();
-    private @Nullable ClientSettings settings;
+    private final List<ClusterClient> opened = new ArrayList<>();
+    private @Nullable ConfigDocument settings;
     private @Nullable DcsProviders providers;
-    private @Nullable HttpMemberApi api;
 
     Ctl(HostEnvironment host, GlobalOptions options) {
         this.host = host;
@@ -58,7 +58,8 @@ public final class Ctl implements AutoCloseable {
         return new Dialogue(host.console());
     }
 
-    public ClientSettings settings() {
+    /// Returns the configuration, with what the global options and the environment override.
+    public ConfigDocument settings() {
         if (settings == null) {
             ConfigSource source = new ConfigSource(host.environment(), host.home(), providers());
             ConfigDocument document = source.read(options.configFile);
@@ -69,28 +70,19 @@ public final class Ctl implements AutoCloseable {
             if (url == null && document.at(OLD_STORE_URL) instanceof String old) {
                 url = old;
             }
-            settings =
+            document =
                     url == null
-                            ? new ClientSettings(
-                                    source.orMemberFile(
-                                            document, options.configFile, host.memberFile()),
-                                    null,
-                                    InputNames.COMMAND_LINE)
-                            : new ClientSettings(
-                                    withStore(document, url),
-                                    store(url).section(),
-                                    InputNames.COMMAND_LINE);
+                            ? source.orMemberFile(document, options.configFile, host.memberFile())
+                            : withStore(document, url);
+            settings = options.insecure ? document.with("ctl.insecure", true) : document;
         }
         return settings;
     }
 
     /// Returns the configuration with the DCS of this URL in place of any other.
     public ConfigDocument withStore(ConfigDocument document, String url) {
-        return store(url).applyTo(document, providers().sections());
-    }
-
-    private DcsUrl store(String url) {
-        return DcsUrl.parse(url, DcsUrl.schemes(providers()));
+        return DcsUrl.parse(url, DcsUrl.schemes(providers()))
+                .applyTo(document, providers().sections());
     }
 
     private DcsProviders providers() {
@@ -100,16 +92,10 @@ public final class Ctl implements AutoCloseable {
         return providers;
     }
 
-    public MemberApi api() {
-        if (api == null) {
-            api =
-                    new HttpMemberApi(
-                            settings().restAccess(options.insecure),
-                            settings().names(),
-                            new ConsoleProgress(console(), () -> ""),
-                            host.time());
-        }
-        return api;
+    /// Returns the configured cluster name; null if there is none.
+    public @Nullable String scope() {
+        String scope = Objects.toString(settings().at("scope"), "");
+        return scope.isEmpty() ? null : scope;
     }
 
     /// Returns the given cluster name, or the configured one.
@@ -117,7 +103,7 @@ public final class Ctl implements AutoCloseable {
     /// @param name null to take the configuration's `scope`
     /// @throws CtlError if neither is set
     public String clusterName(@Nullable String name) {
-        String found = name == null ? settings().scope() : name;
+        String found = name == null ? scope() : name;
         if (found == null) {
             throw new CtlError(
                     "No cluster name given; pass it as an argument, or set 'scope' in the configuration");
@@ -125,41 +111,80 @@ public final class Ctl implements AutoCloseable {
         return found;
     }
 
-    /// Opens a cluster, which is closed with this context.
-    public ClusterDcs open(@Nullable String name, @Nullable Integer group) {
-        ClusterDcs cluster =
-                new ClusterDcs(clusterName(name), group, settings(), providers(), host.time());
+    /// Returns a builder for the given Citus group, or the configured one.
+    private ClientBuilder client(
+            @Nullable String name, @Nullable Integer group, Supplier<String> prefix) {
+        ClientBuilder builder =
+                ClusterClient.fromDocument(settings())
+                        .scope(clusterName(name))
+                        .providers(providers())
+                        .inputNames(new OptionNames())
+                        .time(host.time(), host.sleeper())
+                        .progress(new ConsoleProgress(console(), prefix))
+                        .deferTls();
+        return group == null ? builder : builder.group(group);
+    }
+
+    private ClusterClient owned(ClusterClient cluster) {
         opened.add(cluster);
         return cluster;
+    }
+
+    /// Opens the given Citus group, or all groups. The caller closes the client.
+    ///
+    /// @param prefix supplies the start of each progress line
+    public ClusterClient connect(
+            @Nullable String name, @Nullable Integer group, Supplier<String> prefix) {
+        ClientBuilder builder = client(name, group, prefix);
+        return (group == null ? builder.allGroups() : builder).open();
+    }
+
+    /// Like [#connect], but the client is closed with this context.
+    public ClusterClient open(
+            @Nullable String name, @Nullable Integer group, Supplier<String> prefix) {
+        return owned(connect(name, group, prefix));
+    }
+
+    public ClusterClient open(@Nullable String name, @Nullable Integer group) {
+        return open(name, group, NO_PREFIX);
+    }
+
+    /// Opens the given Citus group, or the configured one.
+    public ClusterClient openGroup(
+            @Nullable String name, @Nullable Integer group, Supplier<String> prefix) {
+        return owned(client(name, group, prefix).open());
+    }
+
+    public ClusterClient openGroup(@Nullable String name, @Nullable Integer group) {
+        return openGroup(name, group, NO_PREFIX);
     }
 
     /// Reads a cluster, and says so if the agents are the source.
     ///
     /// @param forPeople false if standard output has a format for programs
-    public ClusterReading read(ClusterDcs cluster, boolean forPeople) {
-        ClusterReading reading = ClusterReading.of(cluster, this::api);
-        if (reading.outage() != null && forPeople) {
-            console().line(ClusterReading.FROM_AGENTS);
-        } else if (reading.outage() != null) {
-            console().printError(ClusterReading.FROM_AGENTS);
+    public List<ClusterSnapshot> survey(ClusterClient cluster, boolean forPeople) {
+        List<ClusterSnapshot> groups = cluster.survey();
+        boolean outage = groups.getFirst().outage().isPresent();
+        if (outage && forPeople) {
+            console().line(FROM_AGENTS);
+        } else if (outage) {
+            console().printError(FROM_AGENTS);
         }
-        return reading;
+        return groups;
     }
 
-    /// Creates the context for operations on this cluster.
-    public ClusterAccess access(ClusterDcs cluster) {
-        return access(cluster, () -> "");
+    /// Ends a command with the error of the DCS, after it has shown what the agents know.
+    public static void requireDcs(List<ClusterSnapshot> groups) {
+        groups.getFirst()
+                .outage()
+                .ifPresent(outage -> {
+                    throw outage;
+                });
     }
 
-    /// Like [#access(ClusterDcs)], with a timestamp before each progress line.
-    public ClusterAccess timedAccess(ClusterDcs cluster) {
-        return access(cluster, () -> now() + " ");
-    }
-
-    /// Like [#access(ClusterDcs)], with a prefix before each progress line.
-    public ClusterAccess access(ClusterDcs cluster, Supplier<String> prefix) {
-        return new ClusterAccess(
-                cluster, api(), host.time(), host.pauses(), new ConsoleProgress(console(), prefix));
+    /// The prefix for progress lines with a timestamp.
+    public String timestamp() {
+        return now() + " ";
     }
 
     public String nowInSeconds() {
@@ -170,13 +195,8 @@ public final class Ctl implements AutoCloseable {
         return TimeText.precise(host.time().wall(), host.zone());
     }
 
-    /// Opens the given Citus group, or the configured one.
-    public ClusterDcs openGroup(@Nullable String name, @Nullable Integer group) {
-        return open(name, group == null ? settings().citusGroup() : group);
-    }
-
     /// Prints the member table, as most interactive commands do first.
-    public void showMembers(ClusterDcs cluster, List<GroupView> groups) {
+    public void showMembers(ClusterClient cluster, List<ClusterSnapshot> groups) {
         MemberTable table = MemberTable.of(cluster, groups, host.zone());
         console()
                 .print(
@@ -198,10 +218,7 @@ public final class Ctl implements AutoCloseable {
 
     @Override
     public void close() {
-        opened.forEach(ClusterDcs::close);
-        if (api != null) {
-            api.close();
-        }
+        opened.forEach(ClusterClient::close);
     }
 
     /// The columns available to a table. Programs, and users of `patronictl`, get it whole.

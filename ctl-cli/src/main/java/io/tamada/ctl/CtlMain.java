@@ -1,7 +1,7 @@
 package io.tamada.ctl;
 
 import io.tamada.client.ClientException;
-import io.tamada.client.internal.Pauses;
+import io.tamada.client.Sleeper;
 import io.tamada.configuration.launch.AdjacentBackends;
 import io.tamada.ctl.command.Commands;
 import io.tamada.ctl.terminal.Console;
@@ -67,7 +67,7 @@ public final class CtlMain implements Runnable {
                         home(System.getenv()),
                         new SystemTime.Brief(),
                         ZoneId.systemDefault(),
-                        Pauses::inRealTime,
+                        Sleeper.REAL_TIME,
                         AdjacentBackends.install(),
                         Path.of("/etc/tamada/node.yml"));
         int code = run(host, args);

@@ -1,6 +1,6 @@
 package io.tamada.ctl;
 
-import io.tamada.client.internal.Pauses;
+import io.tamada.client.Sleeper;
 import io.tamada.ctl.terminal.Console;
 import io.tamada.ha.time.TimeSource;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ public record HostEnvironment(
         Path home,
         TimeSource time,
         ZoneId zone,
-        Pauses pauses,
+        Sleeper sleeper,
         ClassLoader stores,
         Path memberFile) {
 

@@ -6,12 +6,9 @@ import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.SystemTime;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.InMemoryStore;
 import io.tamada.testkit.ManualTime;
 import io.tamada.testkit.StoreNetwork;
-import io.tamada.testkit.Waiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -51,17 +48,9 @@ public final class Bench implements AutoCloseable {
     }
 
     Bench(Path home, StoreNetwork network) {
-        this(home, network, null);
-    }
-
-    /// @param storeTime the clock of the store; null for the manual one
-    private Bench(Path home, StoreNetwork network, @Nullable TimeSource storeTime) {
         this.home = home;
         time.setWall(NOW);
-        shelf =
-                storeTime == null
-                        ? MemoryProvider.shelf(id, time, time.jumping(), network)
-                        : MemoryProvider.shelf(id, storeTime, Waiter.sleeping(storeTime), network);
+        shelf = MemoryProvider.shelf(id, time, time.jumping(), network);
         environment.put("PATRONI_MEMORY_ID", id);
         environment.put("PATRONI_SCOPE", "batman");
     }
@@ -177,15 +166,11 @@ public final class Bench implements AutoCloseable {
     /// @param code the exit code
     public record Ran(int code, String out, String err) {}
 
-    /// A bench for [#client()], which uses the system clock.
-    static Bench inRealTime(Path home) {
-        return new Bench(home, StoreNetwork.PERFECT, new SystemTime());
-    }
-
     /// A typed client for the same cluster.
     ClusterClient client() {
         return ClusterClient.fromConfig(
                         Map.of("scope", "batman", MemoryProvider.SECTION, Map.of("id", id)))
+                .time(time, this::pause)
                 .open();
     }
 

@@ -403,8 +403,7 @@ class ClusterCommandsTest {
     @Test
     void theClientDemotesAndPromotesACluster() {
         String member = "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"%s\"}";
-        bench.close();
-        bench = Bench.inRealTime(home).pair();
+
         try (ClusterClient client = bench.client()) {
             assertThat(client.promoteCluster().message()).contains("already in the required state");
             assertThat(

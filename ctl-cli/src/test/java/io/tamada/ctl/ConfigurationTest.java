@@ -3,8 +3,7 @@ package io.tamada.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.client.internal.DcsUrl;
-import io.tamada.client.internal.config.YamlText;
+import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;

@@ -2,7 +2,7 @@ package io.tamada.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.client.internal.Sizes;
+import io.tamada.ha.limits.Sizes;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

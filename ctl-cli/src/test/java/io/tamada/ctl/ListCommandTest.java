@@ -248,7 +248,7 @@ class ListCommandTest {
                         host.home(),
                         host.time(),
                         host.zone(),
-                        host.pauses(),
+                        host.sleeper(),
                         host.stores(),
                         host.memberFile());
         assertThat(CtlMain.run(unread, "list", "-W")).isEqualTo(1);

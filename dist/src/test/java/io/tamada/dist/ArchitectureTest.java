@@ -14,6 +14,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.tamada.ha.dcs.DcsProvider;
+import io.tamada.ha.dcs.DistributedConfigStore;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -206,6 +208,21 @@ class ArchitectureTest {
         });
     }
 
+    /// What an operator can do, a program can then do, and each test of a command tests the API.
+    @Test
+    void tamadactlReachesAClusterOnlyThroughThePublicClient() {
+        noClasses()
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage(
+                                        "io.tamada.client.internal..",
+                                        "io.tamada.dcs.peer..",
+                                        "java.net.http..")
+                                .or(type(DistributedConfigStore.class))
+                                .or(type(DcsProvider.Context.class)))
+                .check(code("ctl-cli"));
+    }
+
     @Test
     void theCoreUsesNothingButTheJdk() {
         classes()
@@ -246,12 +263,7 @@ class ArchitectureTest {
     @Test
     void packagesOfThePostgresManagerAreLayered() {
         String root = "io.tamada.pg";
-        JavaClasses code =
-                CODE.entrySet().stream()
-                        .filter(module -> module.getKey().name().equals("pg-manager"))
-                        .findFirst()
-                        .orElseThrow()
-                        .getValue();
+        JavaClasses code = code("pg-manager");
         List<String> layers = POSTGRES_LAYERS.stream().map(name -> root + "." + name).toList();
         assertThat(
                         code.stream()
@@ -395,10 +407,14 @@ class ArchitectureTest {
     }
 
     private static JavaClasses core() {
+        return code("ha-core");
+    }
+
+    private static JavaClasses code(String module) {
         return CODE.entrySet().stream()
-                .filter(entry -> entry.getKey().name().equals("ha-core"))
+                .filter(entry -> entry.getKey().name().equals(module))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("ha-core is not compiled"))
+                .orElseThrow(() -> new AssertionError(module + " is not compiled"))
                 .getValue();
     }
 

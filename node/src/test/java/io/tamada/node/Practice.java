@@ -1,5 +1,7 @@
 package io.tamada.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.dcs.Json;
 import io.tamada.ha.dcs.DcsProviders;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.assertj.core.api.InstanceOfAssertFactories;
 
 /// A machine with a configuration with which nothing is wrong, until a test makes it so.
 final class Practice implements Machine {
@@ -165,6 +168,10 @@ final class Practice implements Machine {
                             time);
             code = report.exitCode();
             out = report.json();
+            assertThat(Json.parse(out))
+                    .asInstanceOf(InstanceOfAssertFactories.LIST)
+                    .hasSize(report.problems() + report.warnings());
+            assertThat(report.problems() > 0).isEqualTo(code == 1);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         } finally {

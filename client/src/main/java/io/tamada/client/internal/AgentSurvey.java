@@ -1,5 +1,6 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.ClientException;
 import io.tamada.configuration.HostPort;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// It starts at the addresses in the configuration, and takes the other members' addresses from the
 /// agent that responds. Roles and states come only from each member itself. If none leads, the last
 /// leader is the one that this agent last saw in the DCS.
-final class AgentSurvey {
+public final class AgentSurvey {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int REST_PORT = 8008;
 
@@ -33,14 +34,23 @@ final class AgentSurvey {
     private final ClientSettings settings;
     private final MemberApi api;
 
-    AgentSurvey(ClusterDcs cluster, MemberApi api) {
+    /// @param api not limited to the cluster, because the names at the addresses are unknown
+    public AgentSurvey(ClusterDcs cluster, MemberApi api) {
         this.cluster = cluster;
         this.settings = cluster.settings();
         this.api = api;
     }
 
     /// Returns null if no agent of the cluster responds. With Citus, it has the configured group.
-    @Nullable GroupView view() {
+    public @Nullable GroupView view() {
+        try {
+            return ask();
+        } catch (ClientException.InvalidConfiguration _) {
+            return null;
+        }
+    }
+
+    private @Nullable GroupView ask() {
         if (cluster.group() != null && !cluster.group().equals(settings.citusGroup())) {
             return null;
         }
@@ -138,12 +148,8 @@ final class AgentSurvey {
         }
 
         List<String> hosts = new ArrayList<>(own.hosts());
-        if (settings.document().at(cluster.section(), "partner_addrs")
-                instanceof List<?> partners) {
-            for (Object partner : partners) {
-                HostPort.parse(String.valueOf(partner), REST_PORT)
-                        .ifPresent(parsed -> hosts.addAll(parsed.hosts()));
-            }
+        for (String peer : cluster.peers()) {
+            HostPort.parse(peer, REST_PORT).ifPresent(parsed -> hosts.addAll(parsed.hosts()));
         }
         String scheme = settings.text("restapi", "certfile") == null ? "http" : "https";
         return hosts.stream()

@@ -1,6 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
+import io.tamada.client.InputNames;
 import io.tamada.configuration.launch.BackendJars;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
@@ -13,9 +14,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// The client settings in a configuration, which may be a member's. Other keys are ignored.
-///
-/// @param section the DCS section to use; null for the first configured one
-public record ClientSettings(ConfigDocument document, @Nullable String section, InputNames names) {
+public record ClientSettings(ConfigDocument document, InputNames names) {
 
     /// The default cluster name; null if not configured.
     public @Nullable String scope() {
@@ -46,12 +45,11 @@ public record ClientSettings(ConfigDocument document, @Nullable String section, 
     }
 
     /// The credentials and TLS settings for the REST API.
-    public RestAccess restAccess(boolean insecure) {
+    public RestAccess restAccess() {
         String credentials = credentials("ctl");
         boolean unverified =
-                insecure
-                        || Values.bool(document.at("ctl", "insecure"))
-                                .orElse(AgentKeys.CTL_INSECURE.defaultValue());
+                Values.bool(document.at("ctl", "insecure"))
+                        .orElse(AgentKeys.CTL_INSECURE.defaultValue());
         String cacert = text("ctl", "cacert");
         return new RestAccess(
                 credentials == null ? credentials("restapi") : credentials,
@@ -68,13 +66,11 @@ public record ClientSettings(ConfigDocument document, @Nullable String section, 
         return user != null && password != null ? user + ":" + password : text(section, "auth");
     }
 
-    /// The DCS section: the given one, otherwise the first available one that is configured.
+    /// The first available DCS section that is configured.
     ///
     /// @throws ClientException when there is none
     public String storeSection(List<String> available) {
-        if (section != null) {
-            return section;
-        }
+
         return available.stream()
                 .filter(s -> document.root().containsKey(s))
                 .findFirst()

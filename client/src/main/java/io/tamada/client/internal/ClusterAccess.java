@@ -1,6 +1,8 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.ProgressListener;
+import io.tamada.client.Sleeper;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.HealthFacts;
 import io.tamada.dcs.health.MemberReport;
@@ -15,7 +17,11 @@ import java.util.stream.Collectors;
 /// The context of an operation: the DCS, the REST API of the members, the clock and the progress
 /// listener.
 public record ClusterAccess(
-        ClusterDcs dcs, MemberApi api, TimeSource time, Pauses pauses, ProgressListener progress) {
+        ClusterDcs dcs,
+        MemberApi api,
+        TimeSource time,
+        Sleeper sleeper,
+        ProgressListener progress) {
 
     /// As long as the members wait for each other in an election.
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
@@ -69,7 +75,7 @@ public record ClusterAccess(
         try {
             while (!condition.getAsBoolean()) {
                 progress.waiting(what);
-                if (deadline.hasPassed() || !pauses.pause(interval)) {
+                if (deadline.hasPassed() || !sleeper.sleep(interval)) {
                     return false;
                 }
             }

@@ -1,6 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
+import io.tamada.client.InputNames;
 import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.dcs.DcsEntry;
@@ -73,6 +74,11 @@ public final class ClusterDcs implements AutoCloseable {
 
     String section() {
         return settings.storeSection(providers.sections());
+    }
+
+    /// Returns the configured servers of an embedded DCS.
+    List<String> peers() {
+        return providers.forSection(section()).peers(settings.document().section(section()));
     }
 
     ClientSettings settings() {

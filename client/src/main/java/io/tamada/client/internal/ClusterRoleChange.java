@@ -1,5 +1,6 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.StandbySource;
@@ -28,9 +29,12 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
     /// Converts a source to the `standby_cluster` section.
     ///
     /// @throws InvalidRequest if the source names neither a server nor an archive
-    public static Map<String, Object> section(StandbySource source, InputNames names) {
+    public static Map<String, Object> section(StandbySource source, ClusterAccess access) {
         if (source.host() == null && source.port() == null && source.restoreCommand() == null) {
-            throw new InvalidRequest("At least " + names.standbySource() + " should be specified");
+            throw new InvalidRequest(
+                    "At least "
+                            + access.dcs().inputNames().standbySource()
+                            + " should be specified");
         }
         Map<String, Object> section = new LinkedHashMap<>();
         put(section, "host", source.host());
@@ -44,13 +48,6 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
         if (value != null) {
             map.put(key, value);
         }
-    }
-
-    /// Validates and requests the change, and waits for it.
-    public OperationResult run() {
-        MemberStatus leader = validate(access.dcs().read());
-        OperationResult requested = request(leader);
-        return requested.isSuccess() ? await(leader.name()) : requested;
     }
 
     /// Returns the current leader.
@@ -89,7 +86,7 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
     /// Waits until the leader runs in its new role and the previous leader is running. A demotion
     /// whose shutdown checkpoint was not archived is reported as failed.
     public OperationResult await(MemberName previousLeader) {
-        for (int poll = 0; poll < POLLS_MAX && access.pauses().pause(POLL); poll++) {
+        for (int poll = 0; poll < POLLS_MAX && access.sleeper().sleep(POLL); poll++) {
             GroupView view = access.dcs().read();
             MemberStatus leader = view.leader();
             MemberStatus previous = view.view().member(previousLeader);
@@ -133,12 +130,12 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
     }
 
     /// `demote` or `promote`.
-    public String verb() {
+    private String verb() {
         return isDemotion() ? "demote" : "promote";
     }
 
     /// `demotion` or `promotion`.
-    public String noun() {
+    private String noun() {
         return isDemotion() ? "demotion" : "promotion";
     }
 }

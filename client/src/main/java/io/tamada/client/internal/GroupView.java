@@ -8,6 +8,7 @@ import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
+import io.tamada.ha.model.Sites;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,18 @@ public record GroupView(
         return role(member).equals("leader") || replication == null || replication.isEmpty()
                 ? member.state()
                 : replication;
+    }
+
+    /// The members that can be named as the candidate.
+    ///
+    /// @param site null for all sites
+    public List<String> candidates(@Nullable String site) {
+        return members().stream()
+                .filter(m -> !isLeader(m) && !m.tags().noFailover())
+                .filter(m -> site == null || site.equals(Sites.of(view, m.name())))
+                .map(m -> m.name().value())
+                .sorted()
+                .toList();
     }
 
     /// The members, leader first: the order for a request that any member can serve.

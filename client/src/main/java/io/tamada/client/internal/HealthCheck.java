@@ -1,6 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.dcs.health.ClusterHealth;
@@ -8,6 +9,7 @@ import io.tamada.dcs.health.FailoverOutlook;
 import io.tamada.dcs.health.HealthReasons;
 import io.tamada.dcs.peer.ClockSkew;
 import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.ha.limits.Sizes;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Errors;
@@ -44,53 +46,35 @@ public record HealthCheck(
     private static final long SLOT_KEEPS_MAX = 1L << 30;
 
     /// The result for one group.
-    ///
-    /// @param group null without Citus
-    public record Report(@Nullable Integer group, ClusterHealth health, List<Verdict> checks) {}
+    public record Report(ClusterHealth health, List<Verdict> checks) {}
 
-    /// Reads the DCS, queries all members and checks each group.
+    /// Queries the members of a group that was just read from the DCS, and checks it.
     ///
     /// @throws InvalidRequest if the cluster does not exist
-    public static List<Report> run(ClusterAccess access) {
-        return run(access, new ClusterReading(access.dcs().readAll(), null));
-    }
-
-    /// The same for a state that has been read.
-    public static List<Report> run(ClusterAccess access, ClusterReading reading) {
-        if (reading.outage() != null) {
-            return List.of(withoutDcs(access, reading.groups().getFirst(), reading.outage()));
-        }
-
+    public static Report run(ClusterAccess access, GroupView view) {
         ClusterDcs dcs = access.dcs();
-        Duration latency = dcs.readLatency();
-        List<Report> found = new ArrayList<>();
-        for (GroupView view : reading.groups()) {
-            if (!view.exists()) {
-                throw new InvalidRequest(
-                        "Cluster '%s' does not exist in the DCS; check the cluster name and the namespace"
-                                .formatted(dcs.name()));
-            }
-            ClusterHealth health = access.health(view);
-            HealthCheck check =
-                    new HealthCheck(
-                            dcs.name(),
-                            view,
-                            health,
-                            access.facts(reachable(view, health)),
-                            latency);
-            List<Verdict> verdicts = new ArrayList<>(check.verdicts());
-            verdicts.addAll(MajorUpgrade.verdicts(access, view));
-            found.add(new Report(view.group(), health, verdicts));
+        if (!view.exists()) {
+            throw new InvalidRequest(
+                    "Cluster '%s' does not exist in the DCS; check the cluster name and the namespace"
+                            .formatted(dcs.name()));
         }
-        return found;
+        Duration latency = dcs.readLatency();
+        ClusterHealth health = access.health(view);
+        HealthCheck check =
+                new HealthCheck(
+                        dcs.name(), view, health, access.facts(reachable(view, health)), latency);
+        List<Verdict> verdicts = new ArrayList<>(check.verdicts());
+        verdicts.addAll(MajorUpgrade.verdicts(access, view));
+        return new Report(health, verdicts);
     }
 
-    private static Report withoutDcs(ClusterAccess access, GroupView view, ClientException outage) {
+    /// Checks a group that its agents have reported.
+    public static Report withoutDcs(ClusterAccess access, GroupView view, ClientException outage) {
         ClusterHealth health = access.health(view);
         List<Verdict> verdicts = new ArrayList<>();
         verdicts.add(Verdict.problem("store", Errors.text(outage), ""));
         health.reasons().forEach(reason -> verdicts.add(verdict(reason)));
-        return new Report(view.group(), health, verdicts);
+        return new Report(health, verdicts);
     }
 
     private static List<MemberStatus> reachable(GroupView view, ClusterHealth health) {

@@ -1,5 +1,7 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.ClientException;
+import io.tamada.client.InputNames;
 import io.tamada.client.ProgressListener;
 import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.Json;
@@ -37,7 +39,8 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     private final ProgressListener progress;
     private final TimeSource time;
     private final Duration connectTimeout;
-    private final HttpLine client;
+    private @Nullable HttpLine client;
+    private boolean closed;
 
     public HttpMemberApi(
             RestAccess access, InputNames names, ProgressListener progress, TimeSource time) {
@@ -56,7 +59,23 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         this.progress = progress;
         this.time = time;
         this.connectTimeout = connectTimeout;
-        this.client = new HttpLine(Tls.context(access), connectTimeout);
+    }
+
+    /// Reads the certificates now, and not at the first request.
+    ///
+    /// @throws ClientException.InvalidConfiguration if they are unusable
+    public void load() {
+        HttpLine _ = client();
+    }
+
+    private synchronized HttpLine client() {
+        if (closed) {
+            throw new ClientException("The client is closed");
+        }
+        if (client == null) {
+            client = new HttpLine(Tls.context(access), connectTimeout);
+        }
+        return client;
     }
 
     @Override
@@ -127,7 +146,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     /// @param idempotent whether the request may be sent twice
     private RestReply send(
             HttpRequest request, MemberStatus member, Duration timeout, boolean idempotent) {
-        CompletableFuture<HttpResponse<String>> pending = client.start(request, Json.LENGTH_MAX);
+        CompletableFuture<HttpResponse<String>> pending = client().start(request, Json.LENGTH_MAX);
         try {
             HttpResponse<String> response = await(pending, member, timeout);
             return new RestReply.Answered(response.statusCode(), response.body().strip());
@@ -240,7 +259,10 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public void close() {
-        client.close();
+    public synchronized void close() {
+        closed = true;
+        if (client != null) {
+            client.close();
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.SwitchoverCheck;
@@ -39,7 +40,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     private static final int JOURNAL_ENTRIES = 20;
 
     /// @throws InvalidRequest if the cluster has no leader
-    public MemberStatus leader() {
+    private MemberStatus leader() {
         MemberName name = view.leaderName();
         if (name == null) {
             throw new InvalidRequest("This cluster has no leader");
@@ -52,28 +53,12 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return member == null ? MemberStatus.builder(name).build() : member;
     }
 
-    /// The members that can be named as the candidate.
-    public List<String> candidates(String action) {
-        List<String> names =
-                view.members().stream()
-                        .filter(m -> !view.isLeader(m) && !m.tags().noFailover())
-                        .map(m -> m.name().value())
-                        .sorted()
-                        .toList();
-        if (names.isEmpty()) {
+    /// @param site null for all sites
+    private List<String> candidates(String action, @Nullable String site) {
+        if (view.candidates(null).isEmpty()) {
             throw new InvalidRequest("No candidates found to %s to".formatted(action));
         }
-        return names;
-    }
-
-    /// The same within a site; null for all.
-    public List<String> candidates(String action, @Nullable String site) {
-        List<String> names =
-                candidates(action).stream()
-                        .filter(name ->
-                                site == null
-                                        || site.equals(Sites.of(view.view(), MemberName.of(name))))
-                        .toList();
+        List<String> names = view.candidates(site);
         if (names.isEmpty()) {
             throw new InvalidRequest(
                     "No candidates found to %s to in site %s".formatted(action, site));
@@ -87,7 +72,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
 
     /// @param name null for any
     public void requireCandidate(String action, @Nullable String name) {
-        List<String> candidates = candidates(action);
+        List<String> candidates = candidates(action, null);
         if (name != null && !candidates.contains(name)) {
             boolean leads = name.equals(String.valueOf(view.leaderName()));
             throw new InvalidRequest(
@@ -165,8 +150,13 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return request.candidate() == null ? null : MemberName.of(request.candidate());
     }
 
-    public OperationResult switchover(SwitchoverRequest request) {
+    OperationResult switchover(SwitchoverRequest request) {
         validate(request);
+        return request(request);
+    }
+
+    /// Sends a request that has been validated.
+    public OperationResult request(SwitchoverRequest request) {
         MemberStatus leader = leader();
         OffsetDateTime at = request.at();
         Duration gap = request.maxGap();
@@ -201,8 +191,8 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                 new FailoverRequest.Switchover(leader.name(), successor(request), schedule, gap));
     }
 
+    /// Sends the request for a candidate that has been validated.
     public OperationResult failover(String candidate) {
-        requireCandidate("failover", candidate);
         MemberName name = MemberName.of(candidate);
         MemberStatus asked = Objects.requireNonNullElse(view.leader(), published(name));
         RestReply reply =

@@ -49,7 +49,9 @@ public record MemberFacts(MemberStatus member, MemberReport report, @Nullable Du
             Thread.currentThread().interrupt();
             throw new ClientException.Interrupted();
         } catch (ExecutionException | CancellationException e) {
-            throw new IllegalStateException(e);
+            throw e.getCause() instanceof ClientException failure
+                    ? failure
+                    : new IllegalStateException(e);
         }
     }
 

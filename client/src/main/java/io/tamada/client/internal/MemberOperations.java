@@ -1,14 +1,12 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.RestartOptions;
-import io.tamada.dcs.Json;
-import io.tamada.dcs.JsonException;
 import io.tamada.dcs.Timestamps;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.ClusterSettings;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
@@ -23,7 +21,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Restart, reload and version query of members. The messages are those of `patronictl`.
+/// Restart, reload and removal of members. The messages are those of `patronictl`.
 public record MemberOperations(ClusterAccess access) {
 
     private static final Pattern VERSION = Pattern.compile("[1-9]\\d+\\.\\d+|\\d\\.\\d+\\.\\d+");
@@ -35,10 +33,13 @@ public record MemberOperations(ClusterAccess access) {
     /// After this time a standby is restarted even if it has not caught up.
     private static final Duration REPLAY_TIMEOUT = Duration.ofMinutes(1);
 
+    private static final OperationResult NOTHING_TO_RESTART =
+            new OperationResult(Outcome.DONE, "No member was chosen");
+
     /// A validated restart.
     ///
     /// @param timeout the response timeout
-    public record RestartRequest(Map<String, Object> body, Duration timeout) {}
+    public record RestartCall(Map<String, Object> body, Duration timeout) {}
 
     static void requireVersion(@Nullable String version) {
         if (version != null && !VERSION.matcher(version).matches()) {
@@ -48,7 +49,7 @@ public record MemberOperations(ClusterAccess access) {
     }
 
     /// @param startTimeout as in `30` or `5min`; null for `primary_start_timeout`
-    public RestartRequest request(RestartOptions options, @Nullable String startTimeout) {
+    public RestartCall request(RestartOptions options, @Nullable String startTimeout) {
         requireVersion(options.olderThan());
         ClusterSettings settings = access.dcs().read().settings();
         Map<String, Object> body = new LinkedHashMap<>();
@@ -69,11 +70,11 @@ public record MemberOperations(ClusterAccess access) {
         }
         long seconds =
                 Values.seconds(startTimeout).orElse(settings.primaryStartTimeout().toSeconds());
-        return new RestartRequest(
+        return new RestartCall(
                 body, options.at() != null ? MemberApi.SHORT : SLACK.plusSeconds(seconds));
     }
 
-    public OperationResult restart(MemberStatus member, RestartRequest request) {
+    public OperationResult restart(MemberStatus member, RestartCall request) {
         RestReply reply =
                 access.api().call(member, "POST", "restart", request.body(), request.timeout());
         return switch (reply.statusOrZero()) {
@@ -95,8 +96,8 @@ public record MemberOperations(ClusterAccess access) {
 
     /// Restarts members in place. Stops at the first one that fails to start, because the cause may
     /// affect the others too.
-    public Outcome restartInOrder(List<RestartOrder> entries, RestartRequest request) {
-        Outcome outcome = Outcome.DONE;
+    public OperationResult restartInOrder(List<RestartOrder> entries, RestartCall request) {
+        OperationResult worst = NOTHING_TO_RESTART;
         // For each member with pending changes, whether it has restarted with them.
         Set<Boolean> tries = new HashSet<>();
         List<RestartOrder> left = new ArrayList<>(entries);
@@ -115,7 +116,7 @@ public record MemberOperations(ClusterAccess access) {
             }
             OperationResult one = restart(member, request);
             access.progress().step(one.message());
-            outcome = outcome.worse(one.outcome());
+            worst = Results.worse(worst, one);
             if (member.isRestartPending()) {
                 tries.add(one.isSuccess());
             }
@@ -133,7 +134,24 @@ public record MemberOperations(ClusterAccess access) {
                 break;
             }
         }
-        return outcome;
+        return worst;
+    }
+
+    /// Schedules a restart on each member.
+    ///
+    /// @param replace whether to cancel a restart that is already scheduled
+    public OperationResult schedule(
+            List<MemberStatus> members, RestartCall request, boolean replace) {
+        OperationResult worst = NOTHING_TO_RESTART;
+        for (MemberStatus member : members) {
+            if (replace) {
+                OperationResult _ = cancelRestart(member);
+            }
+            OperationResult one = restart(member, request);
+            access.progress().step(one.message());
+            worst = Results.worse(worst, one);
+        }
+        return worst;
     }
 
     private boolean mayBeDown(MemberStatus member, Outcome restart) {
@@ -214,31 +232,6 @@ public record MemberOperations(ClusterAccess access) {
                 reply instanceof RestReply.NoResponse ? Outcome.UNKNOWN : Outcome.REFUSED,
                 "Failed: removal of %s by the leader %s (%s)"
                         .formatted(name, leader.name(), reply.details()));
-    }
-
-    /// The agent and PostgreSQL versions of a member, or the reason why they are unknown.
-    public String versions(MemberStatus member, boolean asPatroni) {
-        RestReply reply = access.api().get(member, null);
-        if (!(reply instanceof RestReply.Answered(_, String body))) {
-            return "failed to get version: " + reply.details();
-        }
-        try {
-            Map<String, @Nullable Object> status = Json.parseObject(body);
-            Object agent = status.get("patroni") instanceof Map<?, ?> m ? m.get("version") : null;
-            if (agent == null) {
-                return "failed to get version: " + reply.details();
-            }
-            String product =
-                    asPatroni || !(status.get("tamada") instanceof Map<?, ?> own)
-                            ? "Patroni " + agent
-                            : "Tamada " + own.get("version");
-            return product
-                    + (status.get("server_version") instanceof Number n
-                            ? " PostgreSQL " + MemberFacts.dotted(n.longValue())
-                            : "");
-        } catch (JsonException e) {
-            return "failed to get version: " + Errors.text(e);
-        }
     }
 
     static OperationResult failed(String action, MemberStatus member, RestReply reply) {

@@ -1,5 +1,6 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.ha.model.MemberName;
@@ -17,17 +18,15 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
     private static final Duration PATCH_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofSeconds(1);
 
-    /// @param wait whether to wait until the members have applied the change
-    public OperationResult apply(boolean wait) {
-        return apply(wait, () -> {});
+    /// @throws InvalidRequest if the cluster is already in that mode
+    public void validate(GroupView view) {
+        if (view.settings().paused() == on) {
+            throw new InvalidRequest(on ? "Cluster is already paused" : "Cluster is not paused");
+        }
     }
 
     /// @param confirmation runs after a warning of split-brain; it throws to cancel
-    public OperationResult apply(boolean wait, Runnable confirmation) {
-        GroupView before = access.dcs().read();
-        if (before.settings().paused() == on) {
-            throw new InvalidRequest(on ? "Cluster is already paused" : "Cluster is not paused");
-        }
+    public OperationResult request(GroupView before, Runnable confirmation) {
         if (!on && before.leaderName() == null) {
             warnOfSplitBrain(
                     "the cluster has no leader, so a member will be promoted now", confirmation);
@@ -37,7 +36,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         for (MemberStatus member : before.leaderFirst()) {
             switch (access.api().call(member, "PATCH", "config", patch, PATCH_TIMEOUT)) {
                 case RestReply.Answered(int status, String body) when status == 200 -> {
-                    return wait ? awaitMembers(before) : done();
+                    return done();
                 }
                 case RestReply.Answered(int status, String body) -> {
                     return new OperationResult(
@@ -84,7 +83,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
 
     /// Polls until every member has published the new state. A member whose key does not change at
     /// all is considered down.
-    private OperationResult awaitMembers(GroupView before) {
+    public OperationResult await(GroupView before) {
         access.progress()
                 .step(
                         "'%s' request sent, waiting until it is recognized by all nodes"
@@ -108,7 +107,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                                             && !old.equals(now.view().member(old.name())))
                             .map(old -> old.name().value())
                             .toList();
-            if (i < loopWait && !access.pauses().pause(POLL)) {
+            if (i < loopWait && !access.sleeper().sleep(POLL)) {
                 break;
             }
         }

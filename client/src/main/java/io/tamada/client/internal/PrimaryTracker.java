@@ -4,6 +4,7 @@ import io.tamada.client.ClientException;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterMember;
 import io.tamada.client.ClusterState;
+import io.tamada.client.ServerAddress;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberRole;
@@ -61,14 +62,14 @@ public final class PrimaryTracker implements AutoCloseable {
                 sameCluster
                         ? address(
                                 settings.text("postgresql", "connect_address"),
-                                UrlAddress.POSTGRES_PORT)
+                                ServerAddress.POSTGRES_PORT)
                         : null;
         boolean https = settings.text("restapi", "certfile") != null;
         watcher =
                 new ClusterWatcher(
                         api == null ? Set.of() : Set.of(new Endpoint(api, https)),
                         postgres == null ? List.of() : List.of(postgres),
-                        new RestTls(settings.restAccess(false)));
+                        new RestTls(settings.restAccess()));
     }
 
     public static PrimaryTracker of(ClusterClient client) {
@@ -132,7 +133,7 @@ public final class PrimaryTracker implements AutoCloseable {
         return new Member(
                 member.name(),
                 Endpoint.parse(member.details().apiUrl()),
-                address(member.address(), UrlAddress.POSTGRES_PORT),
+                address(member.address(), ServerAddress.POSTGRES_PORT),
                 member.details().tags().noLoadBalance());
     }
 

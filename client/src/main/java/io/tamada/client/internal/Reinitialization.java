@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces the data of standbys with a new clone.
@@ -41,9 +42,24 @@ public record Reinitialization(ClusterAccess access) {
                 : MemberOperations.failed("reinitialize", member, reply);
     }
 
+    /// Reports each request to the progress listener.
+    ///
+    /// @param cancelsTask is asked whether to force a member that runs another task
+    public OperationResult begin(
+            MemberStatus member,
+            boolean force,
+            boolean fromLeader,
+            Predicate<MemberStatus> cancelsTask) {
+        OperationResult result = begin(member, force, fromLeader);
+        access.progress().step(result.message());
+        return !force && isBusy(result) && cancelsTask.test(member)
+                ? begin(member, true, fromLeader, cancelsTask)
+                : result;
+    }
+
     /// Whether the request was refused because another task is running. Patroni's API has only this
     /// text for it.
-    public static boolean isBusy(OperationResult result) {
+    private static boolean isBusy(OperationResult result) {
         return result.message().endsWith(" already in progress)");
     }
 
@@ -59,7 +75,7 @@ public record Reinitialization(ClusterAccess access) {
                                 "Waiting for reinitialize to complete on: "
                                         + ClusterAccess.names(waiting));
             }
-            if (!access.pauses().pause(POLL)) {
+            if (!access.sleeper().sleep(POLL)) {
                 break;
             }
             List<String> works = new ArrayList<>();

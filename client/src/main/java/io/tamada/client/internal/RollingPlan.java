@@ -1,5 +1,6 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.RestartStep;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;

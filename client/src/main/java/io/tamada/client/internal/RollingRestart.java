@@ -1,5 +1,6 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.RestartOptions;
@@ -59,10 +60,6 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         } catch (JsonException e) {
             return false;
         }
-    }
-
-    public OperationResult run() {
-        return run(plan());
     }
 
     public OperationResult run(List<RestartStep> steps) {

@@ -1,11 +1,13 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.InputNames;
 import io.tamada.client.SwitchoverCheck;
 import io.tamada.client.Verdict;
 import io.tamada.dcs.health.HealthFacts;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection;
+import io.tamada.ha.limits.Sizes;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.tamada.client.ClientException;
+import io.tamada.client.InputNames;
 import io.tamada.client.ProgressListener;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.model.MemberName;

@@ -1,15 +1,19 @@
 package io.tamada.ctl.chaos;
 
 import io.tamada.client.ClientException;
-import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.InvalidRequest;
-import io.tamada.client.internal.RestReply;
-import io.tamada.client.internal.UrlAddress;
-import io.tamada.client.internal.sql.SqlClient;
-import io.tamada.dcs.Json;
-import io.tamada.dcs.JsonException;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.OperationResult;
+import io.tamada.client.ProgressListener;
+import io.tamada.client.RestartOptions;
+import io.tamada.client.ServerAddress;
+import io.tamada.client.Sleeper;
+import io.tamada.client.SwitchoverRequest;
+import io.tamada.ctl.Ctl;
+import io.tamada.ctl.CtlError;
+import io.tamada.ctl.HostEnvironment;
+import io.tamada.ctl.sql.SqlClient;
+import io.tamada.ctl.terminal.ConsoleProgress;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.TimeSource;
@@ -19,14 +23,12 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Injects faults one at a time while a client writes to each member, and measures their effect.
 public final class ChaosRun implements AutoCloseable {
 
     private static final Duration POLL = Duration.ofMillis(500);
-    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
 
     /// The time for all replicas to stream again after a fault, in addition to the lease expiry.
     private static final Duration RECOVERY = Duration.ofMinutes(3);
@@ -49,8 +51,9 @@ public final class ChaosRun implements AutoCloseable {
             long lost,
             @Nullable Duration recovery) {}
 
-    private final ClusterAccess access;
-    private final ClusterDcs cluster;
+    private final ProgressListener progress;
+    private final Sleeper sleeper;
+    private final ClusterClient cluster;
     private final SqlClient client;
     private final TimeSource time;
     private final List<ChaosWriter> writers = new ArrayList<>();
@@ -58,13 +61,14 @@ public final class ChaosRun implements AutoCloseable {
     private long lostBefore;
 
     /// Creates the test table and starts the writers.
-    public ChaosRun(ClusterAccess access, SqlClient client) {
-        this.access = access;
-        this.cluster = access.dcs();
+    public ChaosRun(ClusterClient cluster, SqlClient client, HostEnvironment host) {
+        this.progress = new ConsoleProgress(host.console(), Ctl.NO_PREFIX);
+        this.sleeper = host.sleeper();
+        this.cluster = cluster;
         this.client = client;
-        this.time = access.time();
-        GroupView view = cluster.read();
-        requireTestCluster(cluster.name(), view);
+        this.time = host.time();
+        ClusterSnapshot view = cluster.snapshot();
+        requireTestCluster(cluster.scope(), view);
         this.size = view.members().size();
         if (!isHealthy(view)) {
             throw new ClientException(
@@ -76,7 +80,7 @@ public final class ChaosRun implements AutoCloseable {
                 "CREATE TABLE " + ChaosWriter.TABLE + " (id bigint PRIMARY KEY)",
                 program("true"));
         for (MemberStatus member : view.members()) {
-            UrlAddress server = address(member);
+            ServerAddress server = address(member);
             writers.add(
                     new ChaosWriter(
                             member.name().value(),
@@ -89,11 +93,11 @@ public final class ChaosRun implements AutoCloseable {
 
     /// Checks that the cluster allows fault injection.
     ///
-    /// @throws InvalidRequest unless the dynamic configuration contains `chaos: allowed`
-    public static void requireTestCluster(String name, GroupView view) {
+    /// @throws CtlError unless the dynamic configuration contains `chaos: allowed`
+    public static void requireTestCluster(String name, ClusterSnapshot view) {
         var config = view.view().config();
         if (config == null || !"allowed".equals(config.value().at("chaos"))) {
-            throw new InvalidRequest(
+            throw new CtlError(
                     "%1$s is not marked as a test cluster. If its data may be lost, run: tamadactl edit-config %1$s -s chaos=allowed"
                             .formatted(name));
         }
@@ -114,7 +118,7 @@ public final class ChaosRun implements AutoCloseable {
     }
 
     private Result run(ChaosFault fault) {
-        GroupView before = cluster.read();
+        ClusterSnapshot before = cluster.snapshot();
         MemberStatus leader = before.leader();
         if (leader == null) {
             throw new ClientException("The cluster has no leader; check with 'tamadactl doctor'");
@@ -128,7 +132,7 @@ public final class ChaosRun implements AutoCloseable {
                         : before.settings().timings().loopWait().multipliedBy(2);
         Duration recovery = awaitRecovery(fault, begun, effect, ttl.multipliedBy(2).plus(RECOVERY));
         long until = time.nanos();
-        GroupView after = cluster.read();
+        ClusterSnapshot after = cluster.snapshot();
         long lost = lost(after);
         Result result =
                 new Result(
@@ -153,13 +157,15 @@ public final class ChaosRun implements AutoCloseable {
 
     // ---- Fault injection
 
-    private void inject(ChaosFault fault, GroupView view, MemberStatus leader, Duration ttl) {
+    private void inject(ChaosFault fault, ClusterSnapshot view, MemberStatus leader, Duration ttl) {
         String postmaster = "$(head -n 1 postmaster.pid)";
         long agent = fault.needsAgentProcess() ? agentProcess(leader) : 0;
         switch (fault) {
             case SWITCHOVER ->
-                    request(leader, "switchover", Map.of("leader", leader.name().value()));
-            case RESTART -> request(leader, "restart", Map.of());
+                    warnUnlessDone(fault, cluster.switchover(SwitchoverRequest.toBest()));
+            case RESTART ->
+                    warnUnlessDone(
+                            fault, cluster.restart(leader.name().value(), RestartOptions.NOW));
             case KILL_BACKEND -> runOnLeaderHost(view, "kill -9 $PPID");
             case KILL_POSTMASTER -> runOnLeaderHost(view, "kill -9 " + postmaster);
             case KILL_AGENT -> runOnLeaderHost(view, "kill -9 " + agent);
@@ -173,27 +179,20 @@ public final class ChaosRun implements AutoCloseable {
         }
     }
 
-    private void request(MemberStatus leader, String action, Map<String, Object> body) {
-        RestReply reply = access.api().call(leader, "POST", action, body, COMMAND_TIMEOUT);
-        if (!(reply instanceof RestReply.Answered a && a.isSuccess())) {
-            access.progress().warning("%s: %s".formatted(action, reply.details()));
+    private void warnUnlessDone(ChaosFault fault, OperationResult result) {
+        if (!result.isSuccess()) {
+            progress.warning(fault + ": " + result.message());
         }
     }
 
     private long agentProcess(MemberStatus leader) {
-        RestReply reply = access.api().get(leader, "live");
-        if (reply instanceof RestReply.Answered(int status, String body) && status == 200) {
-            try {
-                if (Json.parseObject(body).get("pid") instanceof Number pid) {
-                    return pid.longValue();
-                }
-            } catch (JsonException e) {
-                // Reported below.
-            }
+        try {
+            return cluster.agentPid(leader);
+        } catch (ClientException e) {
+            throw new CtlError(
+                    "The agent of %s does not report its process ID; this fault needs a Tamada member: %s"
+                            .formatted(leader.name(), Errors.text(e)));
         }
-        throw new ClientException(
-                "The agent of %s does not report its process ID; this fault needs a Tamada member: %s"
-                        .formatted(leader.name(), reply.details()));
     }
 
     /// Copies no rows, because a command that exits without reading them would break the pipe.
@@ -202,7 +201,7 @@ public final class ChaosRun implements AutoCloseable {
     }
 
     /// The command often kills its own connection, so errors are ignored.
-    private void runOnLeaderHost(GroupView view, String command) {
+    private void runOnLeaderHost(ClusterSnapshot view, String command) {
         MemberStatus leader = view.leader();
         if (leader == null) {
             return;
@@ -215,7 +214,7 @@ public final class ChaosRun implements AutoCloseable {
         }
     }
 
-    private void onLeader(GroupView view, String... statements) {
+    private void onLeader(ClusterSnapshot view, String... statements) {
         MemberStatus leader = view.leader();
         if (leader == null) {
             throw new ClientException("This cluster has no leader");
@@ -233,8 +232,8 @@ public final class ChaosRun implements AutoCloseable {
         }
     }
 
-    private static UrlAddress address(MemberStatus member) {
-        UrlAddress address = UrlAddress.of(member.connUrl());
+    private static ServerAddress address(MemberStatus member) {
+        ServerAddress address = ServerAddress.of(member.connUrl());
         if (address == null) {
             throw new ClientException(member.name() + " has not published its PostgreSQL address");
         }
@@ -248,14 +247,14 @@ public final class ChaosRun implements AutoCloseable {
         while (true) {
             Duration elapsed = Duration.ofNanos(time.nanos() - begun);
             if (elapsed.compareTo(effect) > 0
-                    && isHealthy(cluster.read())
+                    && isHealthy(cluster.snapshot())
                     && acceptsWrites(begun)) {
                 return elapsed;
             }
-            if (elapsed.compareTo(atMost) > 0 || !access.pauses().pause(POLL)) {
+            if (elapsed.compareTo(atMost) > 0 || !sleeper.sleep(POLL)) {
                 return null;
             }
-            access.progress().waiting("%s, %d s".formatted(fault, elapsed.toSeconds()));
+            progress.waiting("%s, %d s".formatted(fault, elapsed.toSeconds()));
         }
     }
 
@@ -269,18 +268,18 @@ public final class ChaosRun implements AutoCloseable {
 
     /// The DCS still lists a leader for a while after its agent has died, so the agent is probed
     /// too.
-    private boolean isHealthy(GroupView view) {
+    private boolean isHealthy(ClusterSnapshot view) {
         MemberStatus leader = view.leader();
         return leader != null
                 && leader.isRunning()
                 && (size == 0 || view.members().size() == size)
                 && view.members().stream()
                         .allMatch(m -> view.isLeader(m) || "streaming".equals(m.replicationState()))
-                && access.api().get(leader, null) instanceof RestReply.Answered;
+                && cluster.reports(List.of(leader)).getFirst().problem() == null;
     }
 
     /// The total of lost rows so far. Rows that are being written right now are ignored.
-    private long lost(GroupView view) {
+    private long lost(ClusterSnapshot view) {
         ChaosEvidence written = evidence();
         MemberStatus leader = view.leader();
         if (leader == null) {
@@ -289,7 +288,7 @@ public final class ChaosRun implements AutoCloseable {
         try (Connection connection = client.connect(address(leader))) {
             return written.lost(ChaosWriter.stored(connection)).size();
         } catch (SQLException e) {
-            access.progress().warning("could not count the rows: " + Errors.text(e));
+            progress.warning("could not count the rows: " + Errors.text(e));
             return lostBefore;
         }
     }
@@ -297,7 +296,7 @@ public final class ChaosRun implements AutoCloseable {
     @Override
     public void close() {
         writers.forEach(ChaosWriter::close);
-        GroupView view = cluster.read();
+        ClusterSnapshot view = cluster.snapshot();
         if (view.leader() != null) {
             onLeader(view, "DROP TABLE IF EXISTS " + ChaosWriter.TABLE);
         }

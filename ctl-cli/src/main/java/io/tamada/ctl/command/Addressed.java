@@ -1,7 +1,7 @@
 package io.tamada.ctl.command;
 
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.GroupView;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.ctl.Ctl;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,7 +14,7 @@ record Addressed(String cluster, List<String> members) {
     /// no such cluster, so that a command of `patronictl` keeps its meaning.
     static Addressed by(
             Ctl ctl, @Nullable String first, List<String> rest, @Nullable Integer group) {
-        String scope = ctl.settings().scope();
+        String scope = ctl.scope();
         if (first == null || scope == null || first.equals(scope) || !isMember(ctl, first, group)) {
             return new Addressed(ctl.clusterName(first), rest);
         }
@@ -22,10 +22,10 @@ record Addressed(String cluster, List<String> members) {
     }
 
     private static boolean isMember(Ctl ctl, String name, @Nullable Integer group) {
-        try (ClusterDcs named = ctl.open(name, group);
-                ClusterDcs configured = ctl.open(null, group)) {
-            return named.readAll().stream().noneMatch(GroupView::exists)
-                    && configured.readAll().stream()
+        try (ClusterClient named = ctl.connect(name, group, Ctl.NO_PREFIX);
+                ClusterClient configured = ctl.connect(null, group, Ctl.NO_PREFIX)) {
+            return named.snapshots().stream().noneMatch(ClusterSnapshot::exists)
+                    && configured.snapshots().stream()
                             .flatMap(view -> view.members().stream())
                             .anyMatch(member -> member.name().value().equals(name));
         }

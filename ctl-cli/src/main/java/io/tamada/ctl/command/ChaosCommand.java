@@ -1,10 +1,9 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
 import io.tamada.client.Verdict;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.sql.SqlClient;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.chaos.ChaosFault;
 import io.tamada.ctl.chaos.ChaosReport;
@@ -12,6 +11,7 @@ import io.tamada.ctl.chaos.ChaosRun;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
 import io.tamada.ctl.output.VerdictText;
+import io.tamada.ctl.sql.SqlClient;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.Arrays;
@@ -91,16 +91,16 @@ final class ChaosCommand extends CtlCommand {
     protected Outcome act() {
         String first = cluster;
         if (first != null
-                && !first.equals(ctl.settings().scope())
-                && ctl.settings().scope() != null
+                && !first.equals(ctl.scope())
+                && ctl.scope() != null
                 && Arrays.stream(ChaosFault.values())
                         .anyMatch(fault -> fault.toString().equals(first))) {
             faults = Stream.concat(Stream.of(first), faults.stream()).toList();
             cluster = null;
         }
-        ClusterDcs target = ctl.open(cluster, null);
-        GroupView view = target.read();
-        ChaosRun.requireTestCluster(target.name(), view);
+        ClusterClient target = ctl.open(cluster, null);
+        ClusterSnapshot view = target.snapshot();
+        ChaosRun.requireTestCluster(target.scope(), view);
         List<ChaosFault> chosen =
                 faults.isEmpty()
                         ? Arrays.stream(ChaosFault.values())
@@ -113,9 +113,9 @@ final class ChaosCommand extends CtlCommand {
                 ctl,
                 force,
                 "chaos",
-                "Are you sure you want to inject these faults into " + target.name() + "?");
+                "Are you sure you want to inject these faults into " + target.scope() + "?");
         ChaosReport report;
-        try (ChaosRun run = new ChaosRun(ctl.access(target), client())) {
+        try (ChaosRun run = new ChaosRun(target, client(), ctl.host())) {
             List<ChaosRun.Result> results = run.run(chosen);
             report =
                     new ChaosReport(
@@ -137,7 +137,7 @@ final class ChaosCommand extends CtlCommand {
     }
 
     private SqlClient client() {
-        ConfigDocument file = ctl.settings().document();
+        ConfigDocument file = ctl.settings();
         Object name = file.at("postgresql", "authentication", "superuser", "username");
         Object secret = file.at("postgresql", "authentication", "superuser", "password");
         return new SqlClient(

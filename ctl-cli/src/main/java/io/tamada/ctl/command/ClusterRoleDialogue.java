@@ -1,15 +1,14 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.ClusterRoleChange;
-import io.tamada.client.internal.GroupView;
+import io.tamada.client.StandbySource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
-import io.tamada.ha.model.MemberStatus;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The prompt and output that `demote-cluster` and `promote-cluster` share.
@@ -17,28 +16,29 @@ final class ClusterRoleDialogue {
 
     private ClusterRoleDialogue() {}
 
-    /// @param standby the new `standby_cluster` section; null to promote
+    /// @param source what the cluster is to replicate from; null to promote it
     static Outcome run(
-            Ctl ctl, @Nullable String name, @Nullable Map<String, Object> standby, boolean force) {
-        ClusterDcs cluster = ctl.open(name, null);
-        ClusterRoleChange change =
-                new ClusterRoleChange(ctl.access(cluster, () -> ctl.nowInSeconds() + " "), standby);
-        GroupView view = cluster.read();
-        MemberStatus leader = change.validate(view);
-        ctl.showMembers(cluster, List.of(view));
+            Ctl ctl, @Nullable String name, @Nullable StandbySource source, boolean force) {
+        ClusterClient cluster = ctl.open(name, null, () -> ctl.nowInSeconds() + " ");
+        Operation<ClusterSnapshot> change =
+                source == null
+                        ? cluster.prepare().promoteCluster()
+                        : cluster.prepare().demoteCluster(source);
+        ctl.showMembers(cluster, List.of(change.plan()));
         String question =
-                "Are you sure you want to %s cluster %s?".formatted(change.verb(), cluster.name());
-        MemberChoice.confirm(ctl, force, change.noun(), question);
-        OperationResult requested = change.request(leader);
+                "Are you sure you want to %s cluster %s?"
+                        .formatted(source == null ? "promote" : "demote", cluster.scope());
+        MemberChoice.confirm(ctl, force, source == null ? "promotion" : "demotion", question);
+        OperationResult requested = change.start();
         if (!requested.isSuccess()) {
             throw new CtlError(requested.message());
         }
-        OperationResult result = change.await(leader.name());
+        OperationResult result = change.run();
         if (result.outcome() == Outcome.UNKNOWN) {
             ctl.console().printError("Warning: " + result.message());
             return Outcome.UNKNOWN;
         }
-        ctl.showMembers(cluster, List.of(cluster.read()));
+        ctl.showMembers(cluster, List.of(cluster.snapshot()));
         if (!result.isSuccess()) {
             throw new CtlError(result.message());
         }

@@ -1,10 +1,10 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.ClientException;
-import io.tamada.client.internal.config.YamlText;
 import io.tamada.ctl.ConfigSource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
+import io.tamada.ctl.output.YamlText;
 import io.tamada.ctl.terminal.Executables;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;

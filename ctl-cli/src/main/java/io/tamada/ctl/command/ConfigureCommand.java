@@ -1,9 +1,9 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.config.YamlText;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
+import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
 import java.io.IOException;

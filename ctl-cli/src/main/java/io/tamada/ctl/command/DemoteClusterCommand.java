@@ -2,8 +2,6 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
 import io.tamada.client.StandbySource;
-import io.tamada.client.internal.ClusterRoleChange;
-import io.tamada.client.internal.InputNames;
 import io.tamada.ctl.Ctl;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -51,7 +49,6 @@ final class DemoteClusterCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         StandbySource source = new StandbySource(host, port, slot, restoreCommand);
-        return ClusterRoleDialogue.run(
-                ctl, cluster, ClusterRoleChange.section(source, InputNames.COMMAND_LINE), force);
+        return ClusterRoleDialogue.run(ctl, cluster, source, force);
     }
 }

@@ -1,14 +1,16 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.Diagnosis;
 import io.tamada.client.Outcome;
 import io.tamada.client.Verdict;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.ClusterReading;
-import io.tamada.client.internal.HealthCheck;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.terminal.Colors;
+import io.tamada.dcs.health.ClusterHealth;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,15 +51,16 @@ final class DoctorCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        ClusterDcs target = ctl.open(cluster, group);
-        ClusterReading reading = ctl.read(target, !json);
-        List<HealthCheck.Report> reports = HealthCheck.run(ctl.access(target), reading);
-        List<Verdict> checks =
-                reports.stream().flatMap(report -> report.checks().stream()).toList();
+        ClusterClient target = ctl.open(cluster, group);
+        List<Verdict> checks = new ArrayList<>();
+        List<Verdict> totals = new ArrayList<>();
+        for (ClusterSnapshot seen : ctl.survey(target, !json)) {
+            Diagnosis diagnosis = target.diagnose(seen);
+            checks.addAll(diagnosis.checks());
+            totals.add(overall(seen, diagnosis.health()));
+        }
         checks.forEach(v -> worst = v.level().compareTo(worst) > 0 ? v.level() : worst);
-        List<Verdict> found =
-                Stream.concat(checks.stream(), reports.stream().map(DoctorCommand::overall))
-                        .toList();
+        List<Verdict> found = Stream.concat(checks.stream(), totals.stream()).toList();
         console()
                 .print(
                         json
@@ -66,15 +69,15 @@ final class DoctorCommand extends CtlCommand {
         return Outcome.DONE;
     }
 
-    private static Verdict overall(HealthCheck.Report report) {
+    private static Verdict overall(ClusterSnapshot seen, ClusterHealth health) {
         Verdict.Level level =
-                switch (report.health().state()) {
+                switch (health.state()) {
                     case HEALTHY -> Verdict.Level.OK;
                     case DEGRADED -> Verdict.Level.WARNING;
                     case UNAVAILABLE -> Verdict.Level.PROBLEM;
                 };
-        String about = report.group() == null ? "health" : "health of group " + report.group();
-        return new Verdict(level, about, Footer.verdict(report.health()), "");
+        String about = seen.group() == null ? "health" : "health of group " + seen.group();
+        return new Verdict(level, about, Footer.verdict(health), "");
     }
 
     private static String total(List<Verdict> checks) {

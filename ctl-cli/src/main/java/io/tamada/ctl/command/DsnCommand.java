@@ -1,7 +1,7 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.UrlAddress;
+import io.tamada.client.ServerAddress;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.MemberStatus;
@@ -50,7 +50,7 @@ final class DsnCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         MemberStatus found = OneMember.find(ctl.open(cluster, group), role, member);
-        UrlAddress address = found == null ? null : UrlAddress.of(found.connUrl());
+        ServerAddress address = found == null ? null : ServerAddress.of(found.connUrl());
         if (address == null) {
             throw new CtlError("Can not find a suitable member");
         }

@@ -2,26 +2,22 @@ package io.tamada.ctl.command;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
+import io.tamada.client.ClusterClient;
 import io.tamada.client.ConfigCheck;
+import io.tamada.client.ConfigTrial;
+import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.Verdict;
-import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.config.ConfigChange;
-import io.tamada.client.internal.config.ConfigEdit;
-import io.tamada.client.internal.config.ConfigPast;
-import io.tamada.client.internal.config.ConfigReview;
-import io.tamada.client.internal.config.YamlText;
 import io.tamada.configuration.ConfigDifference;
 import io.tamada.ctl.ConfigSource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.ConfigText;
+import io.tamada.ctl.output.YamlText;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ctl.terminal.Pager;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Versioned;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,6 +110,8 @@ final class EditConfigCommand extends CtlCommand {
                     "Do not ask for confirmation, and do not have the members try the change first.")
     private boolean force;
 
+    private boolean changed;
+
     EditConfigCommand(Ctl ctl) {
         super(ctl);
     }
@@ -123,40 +121,25 @@ final class EditConfigCommand extends CtlCommand {
         boolean edits =
                 apply != null || replace != null || !settings.isEmpty() || !parameters.isEmpty();
         requireOneAction(edits);
-        ClusterDcs target = ctl.openGroup(cluster, group);
-        ClusterAccess access = ctl.access(target);
+        ClusterClient target = ctl.openGroup(cluster, group);
         if (history) {
-            console()
-                    .print(ConfigText.history(new ConfigPast(access).history(), ctl.host().zone()));
+            console().print(ConfigText.history(target.configHistory(), ctl.host().zone()));
             return Outcome.DONE;
         }
-        ConfigEdit edit = new ConfigEdit(target);
-        Versioned<ConfigDocument> stored = edit.read();
-        ConfigDocument before = stored.value();
-        ConfigDocument after;
-        if (undo) {
-            after = new ConfigPast(access).previous(before, steps == null ? 1 : steps);
-        } else if (edits || check) {
-            after = ConfigChange.edited(before, file(replace), file(apply), settings, parameters);
-        } else {
-            after = new ConfigEditor(ctl).edit(target.name(), before);
-        }
-        ConfigChange change = new ConfigChange(before, after);
-        if (!quiet) {
-            show(change);
-        }
-        ConfigReview review = new ConfigReview(access, change);
+        // With --force, a script must not wait for a member that hangs.
+        ConfigTrial trial =
+                check ? ConfigTrial.ALWAYS : force ? ConfigTrial.NONE : ConfigTrial.IF_NEEDED;
+        Operation<ConfigCheck> edit =
+                target.prepare().editConfig(before -> edited(target, before, edits), trial);
+        ConfigCheck result = edit.plan();
         if (check) {
-            ConfigCheck result = review.everywhere();
             console().print(ConfigText.check(result, Colors.of(ctl.host())));
             console().line("Nothing was changed");
             return result.isAcceptable() ? Outcome.DONE : Outcome.REFUSED;
         }
-        if (change.isEmpty()) {
+        if (!changed) {
             return Outcome.DONE;
         }
-        // A script must not wait for a member that hangs.
-        ConfigCheck result = force ? review.here() : review.whereNeeded();
         result.findings().stream().filter(found -> !found.isOk()).forEach(this::warn);
         console().print(ConfigText.restarts(result));
         if (!force && (STDIN.equals(apply) || STDIN.equals(replace))) {
@@ -166,7 +149,7 @@ final class EditConfigCommand extends CtlCommand {
         if (!force && !ctl.dialogue().confirm("Apply these changes?")) {
             return Outcome.DONE;
         }
-        OperationResult written = edit.write(stored, after);
+        OperationResult written = edit.run();
         if (!written.isSuccess()) {
             throw new CtlError(written.message());
         }
@@ -190,19 +173,61 @@ final class EditConfigCommand extends CtlCommand {
         }
     }
 
+    /// Returns the new configuration, and shows the change.
+    private ConfigDocument edited(ClusterClient target, ConfigDocument before, boolean edits) {
+        ConfigDocument after;
+        if (undo) {
+            after = target.previousConfig(before, steps == null ? 1 : steps);
+        } else if (edits || check) {
+            after = withOptions(before);
+        } else {
+            after = new ConfigEditor(ctl).edit(target.scope(), before);
+        }
+        changed = !after.equals(before);
+        if (!quiet) {
+            show(before, after);
+        }
+        return after;
+    }
+
+    /// Applies the edits in this order: replacement, patch, single settings, PostgreSQL parameters.
+    private ConfigDocument withOptions(ConfigDocument before) {
+        ConfigDocument replacement = file(replace);
+        ConfigDocument patch = file(apply);
+        // Patching an empty document drops the null values.
+        ConfigDocument result =
+                replacement == null ? before : ConfigDocument.EMPTY.patched(replacement);
+        if (patch != null) {
+            result = result.patched(patch);
+        }
+        List<String> assignments = new ArrayList<>(settings);
+        parameters.forEach(parameter -> assignments.add("postgresql.parameters." + parameter));
+        for (String assignment : assignments) {
+            int equals = assignment.indexOf('=');
+            if (equals < 1) {
+                throw new CtlError("Invalid parameter setting " + assignment);
+            }
+            result =
+                    result.with(
+                            assignment.substring(0, equals).strip(),
+                            YamlText.parse(assignment.substring(equals + 1), assignment));
+        }
+        return result;
+    }
+
     /// Only the operator's own edit is shown with its secrets.
-    private void show(ConfigChange change) {
-        if (change.isEmpty()) {
+    private void show(ConfigDocument before, ConfigDocument after) {
+        if (!changed) {
             console().line(check ? "No change: checking the present configuration" : "Not changed");
         } else if (undo || check) {
-            ConfigDifference.between(change.before(), change.after()).forEach(console()::line);
+            ConfigDifference.between(before, after).forEach(console()::line);
         } else {
-            new Pager(ctl).show(diff(change));
+            new Pager(ctl).show(diff(before, after));
         }
     }
 
     private void warn(Verdict found) {
-        String about = found.about().equals(ConfigReview.DOCUMENT) ? "" : found.about() + ": ";
+        String about = found.about().equals("configuration") ? "" : found.about() + ": ";
         console().printError("Warning: " + about + found.says());
     }
 
@@ -215,9 +240,9 @@ final class EditConfigCommand extends CtlCommand {
     }
 
     /// A unified diff of the two configurations as YAML.
-    private static List<String> diff(ConfigChange change) {
-        List<String> old = YamlText.of(change.before().root()).lines().toList();
-        List<String> edited = YamlText.of(change.after().root()).lines().toList();
+    private static List<String> diff(ConfigDocument before, ConfigDocument after) {
+        List<String> old = YamlText.of(before.root()).lines().toList();
+        List<String> edited = YamlText.of(after.root()).lines().toList();
         return UnifiedDiffUtils.generateUnifiedDiff(
                 "before", "after", old, DiffUtils.diff(old, edited), CONTEXT_LINES);
     }

@@ -1,7 +1,8 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.GroupView;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.MemberName;
@@ -56,7 +57,8 @@ final class FailoverCommand extends CtlCommand {
         if (to == null) {
             throw new CtlError("Failover could be performed only to a specific candidate");
         }
-        GroupView view = transfer.view();
+        ClusterSnapshot view = transfer.view();
+        Operation<?> failover = transfer.cluster().prepare().failover(view, to);
         MemberName name = MemberName.of(to);
         SyncState sync = view.view().sync().value();
         boolean asynchronous =
@@ -78,8 +80,8 @@ final class FailoverCommand extends CtlCommand {
                 "failover",
                 "Are you sure you want to failover cluster %s%s?"
                         .formatted(
-                                transfer.cluster().name(),
+                                transfer.cluster().scope(),
                                 current == null ? "" : ", demoting current leader " + current));
-        return transfer.report(transfer.change().failover(to));
+        return transfer.report(failover.run());
     }
 }

@@ -1,10 +1,7 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.LeaderChange;
-import io.tamada.client.internal.MemberOperations;
 import io.tamada.ctl.Ctl;
 import io.tamada.ha.model.MemberStatus;
 import java.util.List;
@@ -91,7 +88,7 @@ final class FlushCommand extends CtlCommand {
                 force,
                 "flush",
                 "Are you sure you want to flush scheduled restarts of members "
-                        + ClusterAccess.names(chosen)
+                        + MemberChoice.names(chosen)
                         + "?");
         Outcome outcome = Outcome.DONE;
         for (MemberStatus member : chosen) {
@@ -99,17 +96,13 @@ final class FlushCommand extends CtlCommand {
                 console().line("No scheduled restart for member " + member.name());
                 continue;
             }
-            outcome =
-                    outcome.worse(
-                            report(
-                                    new MemberOperations(ctl.access(choice.cluster()))
-                                            .cancelRestart(member)));
+            outcome = outcome.worse(report(choice.cluster().prepare().cancelRestart(member).run()));
         }
         return outcome;
     }
 
     private Outcome switchover() {
-        ClusterDcs target = ctl.open(addressed().cluster(), group);
-        return report(new LeaderChange(ctl.timedAccess(target), target.read()).cancel());
+        ClusterClient target = ctl.open(addressed().cluster(), group, ctl::timestamp);
+        return report(target.prepare().cancelSwitchover().run());
     }
 }

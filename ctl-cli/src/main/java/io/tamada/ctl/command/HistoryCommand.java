@@ -50,8 +50,7 @@ final class HistoryCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        TimelineHistory history = ctl.openGroup(cluster, group).read().view().history();
-        List<TimelineHistory.Switch> switches = history == null ? List.of() : history.switches();
+        List<TimelineHistory.Switch> switches = ctl.openGroup(cluster, group).history();
         console().print(format.render(table(switches), "", false, ctl.width()));
         return Outcome.DONE;
     }

@@ -1,9 +1,9 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.ClientException;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.ClusterReading;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.MemberTable;
@@ -89,7 +89,7 @@ final class ListCommand extends CtlCommand {
             boolean timestamp,
             boolean footer,
             java.util.function.Function<MemberTable, String> text) {
-        String scope = ctl.settings().scope();
+        String scope = ctl.scope();
         List<String> names = clusters.isEmpty() && scope != null ? List.of(scope) : clusters;
         if (names.isEmpty()) {
             ctl.console()
@@ -100,22 +100,22 @@ final class ListCommand extends CtlCommand {
             ctl.console().line(ctl.nowInSeconds());
         }
         for (String name : names) {
-            try (ClusterDcs cluster = ctl.open(name, group)) {
-                ClusterReading reading = ctl.read(cluster, footer);
-                MemberTable table = MemberTable.of(cluster, reading.groups(), ctl.host().zone());
+            try (ClusterClient cluster = ctl.connect(name, group, Ctl.NO_PREFIX)) {
+                List<ClusterSnapshot> groups = ctl.survey(cluster, footer);
+                MemberTable table = MemberTable.of(cluster, groups, ctl.host().zone());
                 ctl.console().print(text.apply(table));
                 if (footer) {
                     ctl.console().print(footer(ctl, cluster, table));
                 }
-                reading.requireDcs();
+                Ctl.requireDcs(groups);
             }
         }
     }
 
     /// The table needs only the DCS, so invalid `ctl` settings must not fail the command.
-    private static String footer(Ctl ctl, ClusterDcs cluster, MemberTable table) {
+    private static String footer(Ctl ctl, ClusterClient cluster, MemberTable table) {
         try {
-            return Footer.withHealth(table, ctl.access(cluster));
+            return Footer.withHealth(table, cluster);
         } catch (ClientException.InvalidConfiguration e) {
             ctl.console()
                     .printError(

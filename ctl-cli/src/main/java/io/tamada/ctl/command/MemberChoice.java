@@ -1,12 +1,13 @@
 package io.tamada.ctl.command;
 
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.GroupView;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.MemberStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// Selects the members for a command: by role, by name or interactively.
 ///
@@ -14,21 +15,21 @@ import java.util.List;
 /// @param candidates the members with the role, in DCS order
 public record MemberChoice(
         Ctl ctl,
-        ClusterDcs cluster,
+        ClusterClient cluster,
         RoleFilter role,
-        List<GroupView> groups,
+        List<ClusterSnapshot> groups,
         List<MemberStatus> candidates) {
 
     /// Reads the cluster and prints its members.
-    static MemberChoice among(Ctl ctl, ClusterDcs cluster, RoleFilter role, List<String> names) {
-        List<GroupView> groups = cluster.readAll();
+    static MemberChoice among(Ctl ctl, ClusterClient cluster, RoleFilter role, List<String> names) {
+        List<ClusterSnapshot> groups = cluster.snapshots();
         List<MemberStatus> candidates =
                 groups.stream()
                         .flatMap(g -> g.members().stream().filter(m -> role.includes(g, m)))
                         .toList();
         if (candidates.isEmpty() && names.isEmpty()) {
             throw new CtlError(
-                    cluster.name()
+                    cluster.scope()
                             + " cluster doesn't have any "
                             + (role == RoleFilter.ANY
                                     ? "members"
@@ -57,7 +58,7 @@ public record MemberChoice(
                                     role == RoleFilter.ANY
                                             ? "members"
                                             : "members with the role " + role.text(),
-                                    cluster.name(),
+                                    cluster.scope(),
                                     String.join(", ", unknown));
             if (ctl.options().strictExit) {
                 throw new CtlError(message);
@@ -75,11 +76,8 @@ public record MemberChoice(
                 .orElseThrow(() -> new CtlError(name + " is not a member of cluster"));
     }
 
-    /// Splits the members by Citus group; each group has its own primary and WAL.
-    List<List<MemberStatus>> byGroup(List<MemberStatus> chosen) {
-        return groups.stream()
-                .map(g -> chosen.stream().filter(g.members()::contains).toList())
-                .toList();
+    static String names(List<MemberStatus> members) {
+        return members.stream().map(m -> m.name().value()).collect(Collectors.joining(", "));
     }
 
     /// Asks for confirmation unless `--force` was given.

@@ -1,7 +1,7 @@
 package io.tamada.ctl.command;
 
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.GroupView;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.MemberStatus;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +14,9 @@ final class OneMember {
     /// @param role null for the leader, unless a name is given
     /// @return null when there is none
     static @Nullable MemberStatus find(
-            ClusterDcs cluster, @Nullable RoleFilter role, @Nullable String name) {
+            ClusterClient cluster, @Nullable RoleFilter role, @Nullable String name) {
         check(role, name);
-        for (GroupView view : cluster.readAll()) {
+        for (ClusterSnapshot view : cluster.snapshots()) {
             for (MemberStatus m : view.members()) {
                 boolean wanted =
                         name != null

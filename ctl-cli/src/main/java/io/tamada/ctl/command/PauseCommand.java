@@ -1,7 +1,7 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.PauseSwitch;
 import io.tamada.ctl.Ctl;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,6 +34,7 @@ final class PauseCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        return report(new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), true).apply(wait));
+        Operation<?> pause = ctl.openGroup(cluster, group).prepare().pause();
+        return report(wait ? pause.run() : pause.start());
     }
 }

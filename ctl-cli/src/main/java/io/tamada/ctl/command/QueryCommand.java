@@ -1,16 +1,16 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.UrlAddress;
-import io.tamada.client.internal.sql.SqlClient;
-import io.tamada.client.internal.sql.SqlValues;
+import io.tamada.client.ServerAddress;
 import io.tamada.ctl.ConfigSource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.HostEnvironment;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
+import io.tamada.ctl.sql.SqlClient;
+import io.tamada.ctl.sql.SqlValues;
 import io.tamada.ha.model.MemberStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,7 +114,7 @@ final class QueryCommand extends CtlCommand {
         }
         String sql = command != null ? command : text(String.valueOf(file));
         String secret = password ? ctl.dialogue().askHidden("Password") : null;
-        ClusterDcs target = ctl.open(cluster, group);
+        ClusterClient target = ctl.open(cluster, group);
         Outcome[] worst = {Outcome.DONE};
         watch.repeat(ctl, () -> worst[0] = worst[0].worse(round(target, sql, secret)));
         return worst[0];
@@ -124,9 +124,9 @@ final class QueryCommand extends CtlCommand {
         return name.equals("-") ? console().readAll() : ConfigSource.text(Path.of(name));
     }
 
-    private Outcome round(ClusterDcs target, String sql, @Nullable String secret) {
+    private Outcome round(ClusterClient target, String sql, @Nullable String secret) {
         MemberStatus found = OneMember.find(target, role, member);
-        UrlAddress address = found == null ? null : UrlAddress.of(found.connUrl());
+        ServerAddress address = found == null ? null : ServerAddress.of(found.connUrl());
         SqlClient client =
                 new SqlClient(
                         given(database, "PGDATABASE"),

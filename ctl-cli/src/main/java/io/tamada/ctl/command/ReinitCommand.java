@@ -1,13 +1,11 @@
 package io.tamada.ctl.command;
 
-import io.tamada.client.OperationResult;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.Reinitialization;
+import io.tamada.client.ReinitRequest;
 import io.tamada.ctl.Ctl;
 import io.tamada.ha.model.MemberStatus;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -64,7 +62,7 @@ final class ReinitCommand extends CtlCommand {
         cluster = addressed.cluster();
         members = addressed.members();
 
-        ClusterDcs target = ctl.open(cluster, group);
+        ClusterClient target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, RoleFilter.REPLICA, members);
         List<MemberStatus> chosen = chosen(choice);
         if (chosen.isEmpty()) {
@@ -75,19 +73,15 @@ final class ReinitCommand extends CtlCommand {
                 force,
                 "reinitialize",
                 "Are you sure you want to reinitialize members "
-                        + ClusterAccess.names(chosen)
+                        + MemberChoice.names(chosen)
                         + "?");
-        Reinitialization reinitialization = new Reinitialization(ctl.access(target));
-        Outcome outcome = Outcome.DONE;
-        List<MemberStatus> started = new ArrayList<>();
-        for (MemberStatus member : chosen) {
-            Outcome one = reinitialize(reinitialization, member);
-            outcome = outcome.worse(one);
-            if (one.isSuccess()) {
-                started.add(member);
-            }
-        }
-        return wait ? outcome.worse(reinitialization.await(started).outcome()) : outcome;
+        ReinitRequest request =
+                force
+                        ? ReinitRequest.DEFAULT.cancellingTask()
+                        : ReinitRequest.DEFAULT.cancellingTaskIf(this::mayCancelTask);
+        Operation<?> clones =
+                target.prepare().reinitialize(chosen, fromLeader ? request.fromLeader() : request);
+        return (wait ? clones.run() : clones.start()).outcome();
     }
 
     private List<MemberStatus> chosen(MemberChoice choice) {
@@ -101,21 +95,15 @@ final class ReinitCommand extends CtlCommand {
                 ctl.dialogue()
                         .ask(
                                 "Which member do you want to reinitialize [%s]?"
-                                        .formatted(ClusterAccess.names(choice.candidates())),
+                                        .formatted(MemberChoice.names(choice.candidates())),
                                 "");
         return List.of(choice.one(answer));
     }
 
-    private Outcome reinitialize(Reinitialization reinitialization, MemberStatus member) {
-        OperationResult result = reinitialization.begin(member, force, fromLeader);
-        Outcome outcome = report(result);
-        boolean cancel =
-                !force
-                        && Reinitialization.isBusy(result)
-                        && ctl.dialogue()
-                                .confirm(
-                                        "Do you want to cancel it and reinitialize %s anyway?"
-                                                .formatted(member.name()));
-        return cancel ? report(reinitialization.begin(member, true, fromLeader)) : outcome;
+    private boolean mayCancelTask(MemberStatus member) {
+        return ctl.dialogue()
+                .confirm(
+                        "Do you want to cancel it and reinitialize %s anyway?"
+                                .formatted(member.name()));
     }
 }

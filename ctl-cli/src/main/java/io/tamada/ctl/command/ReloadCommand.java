@@ -1,12 +1,9 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.MemberOperations;
 import io.tamada.ctl.Ctl;
 import io.tamada.ha.model.MemberStatus;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -58,7 +55,7 @@ final class ReloadCommand extends CtlCommand {
         cluster = addressed.cluster();
         members = addressed.members();
 
-        ClusterDcs target = ctl.open(cluster, group);
+        ClusterClient target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, role, members);
         List<MemberStatus> chosen =
                 members.isEmpty()
@@ -68,12 +65,11 @@ final class ReloadCommand extends CtlCommand {
                 ctl,
                 force,
                 "reload",
-                "Are you sure you want to reload members " + ClusterAccess.names(chosen) + "?");
-        Duration loopWait = target.read().settings().timings().loopWait();
-        MemberOperations operations = new MemberOperations(ctl.access(target));
+                "Are you sure you want to reload members " + MemberChoice.names(chosen) + "?");
+
         Outcome outcome = Outcome.DONE;
         for (MemberStatus member : chosen) {
-            outcome = outcome.worse(report(operations.reload(member, loopWait)));
+            outcome = outcome.worse(report(target.prepare().reload(member).run()));
         }
         return outcome;
     }

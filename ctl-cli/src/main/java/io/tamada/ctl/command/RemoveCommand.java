@@ -1,14 +1,15 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.Operation;
+import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.GroupView;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.MemberTable;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.terminal.Dialogue;
-import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.MemberName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +51,12 @@ final class RemoveCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        if (ctl.settings().isCitus() && group == null) {
+        ClusterClient target = ctl.open(cluster, group);
+        if (target.isCitus() && group == null) {
             throw new CtlError("For Citus clusters the --group must me specified");
         }
-        ClusterDcs target = ctl.open(cluster, group);
-        GroupView view = target.read();
+        Operation<ClusterSnapshot> removal = target.prepare().removeCluster();
+        ClusterSnapshot view = removal.plan();
         MemberTable table = MemberTable.of(target, List.of(view), ctl.host().zone());
         console()
                 .print(
@@ -64,13 +66,13 @@ final class RemoveCommand extends CtlCommand {
                                 true,
                                 ctl.width()));
         Dialogue dialogue = ctl.dialogue();
-        if (!dialogue.ask("Type the name of the cluster to remove", null).equals(target.name())) {
+        if (!dialogue.ask("Type the name of the cluster to remove", null).equals(target.scope())) {
             throw new CtlError("Cluster names specified do not match");
         }
         String consent =
                 dialogue.ask(
                         "All DCS keys of %s will be deleted. Type \"%s\" to continue"
-                                .formatted(target.name(), CONSENT),
+                                .formatted(target.scope(), CONSENT),
                         null);
         if (!consent.equals(CONSENT)) {
             throw new CtlError("You did not exactly type \"" + CONSENT + "\"");
@@ -83,15 +85,10 @@ final class RemoveCommand extends CtlCommand {
                 throw new CtlError("You did not specify the current leader of the cluster");
             }
         }
-        return switch (target.deleteAll()) {
-            case WriteResult.Applied _ -> Outcome.DONE;
-            case WriteResult.Refused(String reason) ->
-                    throw new CtlError("The DCS rejected the request: " + reason);
-            case WriteResult.Unknown(String problem) ->
-                    throw new CtlError(
-                            "The DCS did not confirm the removal ("
-                                    + problem
-                                    + "); check with 'tamadactl list'");
-        };
+        OperationResult result = removal.run();
+        if (!result.isSuccess()) {
+            throw new CtlError(result.message());
+        }
+        return Outcome.DONE;
     }
 }

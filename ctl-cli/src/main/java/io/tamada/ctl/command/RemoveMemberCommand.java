@@ -2,7 +2,6 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.MemberOperations;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import java.util.List;
@@ -49,8 +48,7 @@ final class RemoveMemberCommand extends CtlCommand {
                         .confirm("Remove " + member + " and drop its replication slots?")) {
             throw new CtlError.Aborted();
         }
-        OperationResult result =
-                new MemberOperations(ctl.access(ctl.openGroup(cluster, group))).remove(member);
+        OperationResult result = ctl.openGroup(cluster, group).removeMember(member);
         if (!result.isSuccess()) {
             throw new CtlError(result.message());
         }

@@ -1,8 +1,8 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.StoreServerRemoval;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.OutputFormat;
@@ -45,11 +45,13 @@ final class RemoveStoreServerCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        StoreServerRemoval removal =
-                new StoreServerRemoval(ctl.access(ctl.open(cluster, null)), server);
-        List<StoreServers.Server> servers = removal.validate();
+        Operation<List<StoreServers.Server>> removal =
+                ctl.open(cluster, null).prepare().removeStoreServer(server);
         if (!force) {
-            console().print(StoreServersCommand.text(servers, OutputFormat.PRETTY, ctl.width()));
+            console()
+                    .print(
+                            StoreServersCommand.text(
+                                    removal.plan(), OutputFormat.PRETTY, ctl.width()));
             if (!ctl.dialogue().confirm("Permanently remove " + server + " from the DCS?")) {
                 throw new CtlError.Aborted();
             }

@@ -1,15 +1,13 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
+import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.RestartOptions;
+import io.tamada.client.RestartRequest;
 import io.tamada.client.RestartStep;
 import io.tamada.client.RollingRestartOptions;
-import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.MemberOperations;
-import io.tamada.client.internal.RestartOrder;
-import io.tamada.client.internal.RollingRestart;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.TimeText;
@@ -119,7 +117,7 @@ final class RestartCommand extends CtlCommand {
         if (dryRun || all) {
             throw new CtlError("--dry-run and --all require --rolling");
         }
-        ClusterDcs target = ctl.open(cluster, group);
+        ClusterClient target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, role, members);
         List<MemberStatus> chosen =
                 members.isEmpty()
@@ -144,24 +142,14 @@ final class RestartCommand extends CtlCommand {
             return Outcome.DONE;
         }
         MemberChoice.confirm(ctl, force, "restart", question(chosen, at));
-        MemberOperations operations = new MemberOperations(ctl.access(target));
-        MemberOperations.RestartRequest request =
-                operations.request(new RestartOptions(pending, olderThan(), at), timeout);
-        if (at == null) {
-            return operations.restartInOrder(
-                    choice.byGroup(chosen).stream()
-                            .flatMap(one -> RestartOrder.of(one).stream())
-                            .toList(),
-                    request);
+        RestartRequest request = RestartRequest.of(new RestartOptions(pending, olderThan(), at));
+        if (timeout != null) {
+            request = request.withStartTimeout(timeout);
         }
-        Outcome outcome = Outcome.DONE;
-        for (MemberStatus member : chosen) {
-            if (force) {
-                OperationResult _ = operations.cancelRestart(member);
-            }
-            outcome = outcome.worse(report(operations.restart(member, request)));
+        if (force) {
+            request = request.replacingScheduled();
         }
-        return outcome;
+        return target.prepare().restart(choice.groups(), chosen::contains, request).run().outcome();
     }
 
     private Outcome rollingRestart() {
@@ -173,13 +161,13 @@ final class RestartCommand extends CtlCommand {
             throw new CtlError(
                     "--rolling cannot be combined with member names, --role, --any or --scheduled, or with both --all and --pending");
         }
-        ClusterDcs target = ctl.openGroup(cluster, group);
+        ClusterClient target = ctl.openGroup(cluster, group, ctl::timestamp);
         Duration limit =
                 timeout == null ? RollingRestartOptions.NEEDED.timeout() : TimeText.span(timeout);
-        RollingRestart restart =
-                new RollingRestart(
-                        ctl.timedAccess(target), new RollingRestartOptions(all, version, limit));
-        ctl.showMembers(target, List.of(target.read()));
+
+        ctl.showMembers(target, List.of(target.snapshot()));
+        Operation<List<RestartStep>> restart =
+                target.prepare().rollingRestart(new RollingRestartOptions(all, version, limit));
         List<RestartStep> steps = restart.plan();
         if (steps.isEmpty()) {
             console().line("No member needs a restart; --all restarts them anyway");
@@ -193,7 +181,7 @@ final class RestartCommand extends CtlCommand {
             return Outcome.DONE;
         }
         MemberChoice.confirm(ctl, force, "restart", "Are you sure you want to take these steps?");
-        OperationResult result = restart.run(steps);
+        OperationResult result = restart.run();
         if (!result.isSuccess()) {
             throw new CtlError(result.message());
         }
@@ -211,7 +199,7 @@ final class RestartCommand extends CtlCommand {
     }
 
     private String question(List<MemberStatus> chosen, @Nullable OffsetDateTime at) {
-        String names = ClusterAccess.names(chosen);
+        String names = MemberChoice.names(chosen);
         if (at == null) {
             return "Are you sure you want to restart members " + names + "?";
         }

@@ -1,7 +1,7 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.PauseSwitch;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.terminal.Dialogue;
@@ -38,9 +38,8 @@ final class ResumeCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        return report(
-                new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), false)
-                        .apply(wait, this::confirm));
+        Operation<?> resume = ctl.openGroup(cluster, group).prepare().resume(this::confirm);
+        return report(wait ? resume.run() : resume.start());
     }
 
     /// Scripts written for `patronictl` expect no question.

@@ -1,6 +1,6 @@
 package io.tamada.ctl.command;
 
-import io.tamada.client.internal.GroupView;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import java.util.Arrays;
@@ -22,7 +22,7 @@ enum RoleFilter {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    boolean includes(GroupView view, MemberStatus member) {
+    boolean includes(ClusterSnapshot view, MemberStatus member) {
         boolean leads = view.isLeader(member);
         return switch (this) {
             case LEADER -> leads;

@@ -1,10 +1,9 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.LeaderChange;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.Values;
@@ -17,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param action the command's name
 /// @param view the cluster state when the command started
-record RoleTransfer(Ctl ctl, String action, ClusterDcs cluster, GroupView view) {
+record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapshot view) {
 
     /// Prints the cluster. With Citus, prompts for the group if none was given.
     static RoleTransfer begin(
             Ctl ctl, String action, @Nullable String name, @Nullable Integer group, boolean force) {
-        ClusterDcs cluster = ctl.open(name, group);
+        ClusterClient cluster = ctl.open(name, group, ctl::timestamp);
         ctl.console().line("Current cluster topology");
-        ctl.showMembers(cluster, cluster.readAll());
+        ctl.showMembers(cluster, cluster.snapshots());
         if (cluster.isCitus() && group == null) {
             if (force) {
                 throw new CtlError("For Citus clusters the --group must me specified");
@@ -37,32 +36,33 @@ record RoleTransfer(Ctl ctl, String action, ClusterDcs cluster, GroupView view) 
                                             new CtlError(
                                                     "'%s' is not a group number"
                                                             .formatted(answer)));
-            cluster = ctl.open(name, number);
+            cluster = ctl.open(name, number, ctl::timestamp);
         }
-        return new RoleTransfer(ctl, action, cluster, cluster.read());
-    }
-
-    LeaderChange change() {
-        return new LeaderChange(ctl.timedAccess(cluster), view);
+        return new RoleTransfer(ctl, action, cluster, cluster.snapshot());
     }
 
     /// The given or prompted candidate; null for any.
     @Nullable String candidate(@Nullable String given, @Nullable String site, boolean mayAsk) {
+        if (view.candidates(null).isEmpty()) {
+            throw new CtlError("No candidates found to %s to".formatted(action));
+        }
+        List<String> offered = view.candidates(given == null ? site : null);
+        if (offered.isEmpty()) {
+            throw new CtlError("No candidates found to %s to in site %s".formatted(action, site));
+        }
         String shown =
-                change().candidates(action, given == null ? site : null).stream()
+                offered.stream()
                         .map(n -> "'" + n + "'")
                         .collect(Collectors.joining(", ", "[", "]"));
         String answer =
                 given != null ? given : mayAsk ? ctl.dialogue().ask("Candidate " + shown, "") : "";
-        String chosen = answer.isEmpty() ? null : answer;
-        change().requireCandidate(action, chosen);
-        return chosen;
+        return answer.isEmpty() ? null : answer;
     }
 
     Outcome report(OperationResult result) {
         if (result.isSuccess()) {
             ctl.console().line(ctl.now() + " " + result.message());
-            ctl.showMembers(cluster, List.of(cluster.read()));
+            ctl.showMembers(cluster, List.of(cluster.snapshot()));
         } else {
             String title = action.substring(0, 1).toUpperCase(Locale.ROOT) + action.substring(1);
             ctl.console()

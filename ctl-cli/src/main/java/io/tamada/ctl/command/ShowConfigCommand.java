@@ -1,8 +1,8 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.config.YamlText;
 import io.tamada.ctl.Ctl;
+import io.tamada.ctl.output.YamlText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,8 +30,7 @@ final class ShowConfigCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        Integer wanted = group == null ? ctl.settings().citusGroup() : group;
-        var config = ctl.open(cluster, wanted).read().view().config();
+        var config = ctl.openGroup(cluster, group).snapshot().view().config();
         if (config != null) {
             console().line(YamlText.of(config.value().root()));
         }

@@ -1,9 +1,10 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.Operation;
+import io.tamada.client.Operations;
 import io.tamada.client.Outcome;
 import io.tamada.client.SwitchoverCheck;
 import io.tamada.client.SwitchoverRequest;
-import io.tamada.client.internal.LeaderChange;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.TimeText;
@@ -95,21 +96,28 @@ final class SwitchoverCommand extends CtlCommand {
         Duration gap = maxGap == null ? null : TimeText.span(maxGap);
         RoleTransfer transfer =
                 RoleTransfer.begin(ctl, "switchover", cluster, group, force || dryRun);
-        LeaderChange change = transfer.change();
-        MemberName current = change.leader().name();
+        Operations operations = transfer.cluster().prepare();
+        MemberName current = transfer.view().leaderName();
+        if (current == null) {
+            throw new CtlError("This cluster has no leader");
+        }
         confirmLeader(transfer, current);
         String to =
                 site != null
                         ? SwitchoverRequest.toSite(site).candidate()
                         : transfer.candidate(candidate, null, !force && !dryRun);
         if (dryRun) {
-            return show(current, change.check(new SwitchoverRequest(to, null, gap)));
+            SwitchoverRequest request = new SwitchoverRequest(to, null, gap);
+            var _ = operations.switchover(transfer.view(), request);
+            return show(current, transfer.cluster().checkSwitchover(request));
+        }
+        if (site == null) {
+            // A wrong candidate is reported before the question about the time.
+            var _ = operations.switchover(transfer.view(), new SwitchoverRequest(to, null, null));
         }
         OffsetDateTime at = scheduledTime();
-        SwitchoverRequest request = new SwitchoverRequest(to, at, gap);
-        if (!force) {
-            change.validate(request);
-        }
+        Operation<?> switchover =
+                operations.switchover(transfer.view(), new SwitchoverRequest(to, at, gap));
         MemberChoice.confirm(
                 ctl,
                 force,
@@ -117,9 +125,9 @@ final class SwitchoverCommand extends CtlCommand {
                 "Are you sure you want to %sswitchover cluster %s, demoting current leader %s?"
                         .formatted(
                                 at == null ? "" : "schedule at " + Timestamps.iso(at) + " the ",
-                                transfer.cluster().name(),
+                                transfer.cluster().scope(),
                                 current));
-        return transfer.report(change.switchover(request));
+        return transfer.report(switchover.run());
     }
 
     private Outcome show(MemberName leader, SwitchoverCheck check) {
@@ -147,7 +155,7 @@ final class SwitchoverCommand extends CtlCommand {
         if (!given.equals(current.value())) {
             throw new CtlError(
                     "Member %s is not the leader of cluster %s"
-                            .formatted(given, transfer.cluster().name()));
+                            .formatted(given, transfer.cluster().scope()));
         }
     }
 

@@ -1,11 +1,13 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
+import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.UpgradeCheck;
 import io.tamada.client.UpgradeOptions;
 import io.tamada.client.UpgradePlan;
 import io.tamada.client.UpgradeStatus;
-import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.VerdictText;
@@ -103,21 +105,21 @@ final class UpgradeCommand extends CtlCommand {
         if (noHold && held != null) {
             throw new CtlError("--hold and --no-hold exclude each other");
         }
-        MajorUpgrade upgrade =
-                new MajorUpgrade(ctl.timedAccess(ctl.open(cluster, null)), assumeStopped);
+        ClusterClient target = ctl.open(cluster, null, ctl::timestamp);
         if (binDir != null) {
-            return upgrade(upgrade, new UpgradeOptions(binDir, !noHold, held));
+            return upgrade(target, new UpgradeOptions(binDir, !noHold, held));
         }
         if (status) {
             console()
                     .print(
-                            upgrade.status()
+                            target.upgradeStatus()
                                     .map(UpgradeCommand::text)
                                     .orElse("This cluster has had no major upgrade\n"));
             return Outcome.DONE;
         }
         if (finish) {
-            Optional<String> resumes = upgrade.checkFinish();
+            Operation<Optional<String>> end = target.prepare().finishUpgrade(assumeStopped);
+            Optional<String> resumes = end.plan();
             resumes.ifPresent(name ->
                     console()
                             .line(
@@ -128,26 +130,28 @@ final class UpgradeCommand extends CtlCommand {
                     resumes.isPresent()
                             ? "Continue with the new version?"
                             : "Delete the data of the old version? There is no rollback afterwards.");
-            return report(upgrade.finish());
+            return report(end.run());
         }
-        Optional<String> successor = upgrade.checkRollback();
-        successor.ifPresent(name -> {
-            console()
-                    .line(
-                            "A rollback DISCARDS everything written since the upgrade. "
-                                    + name
-                                    + " becomes the primary with the old data, and the other members are cloned from it. The upgraded data is kept beside each data directory.");
-            confirm("Roll back?");
-        });
-        return report(upgrade.rollBack(successor.isPresent()));
+        Operation<Optional<String>> back = target.prepare().rollBackUpgrade(assumeStopped);
+        back.plan()
+                .ifPresent(name -> {
+                    console()
+                            .line(
+                                    "A rollback DISCARDS everything written since the upgrade. "
+                                            + name
+                                            + " becomes the primary with the old data, and the other members are cloned from it. The upgraded data is kept beside each data directory.");
+                    confirm("Roll back?");
+                });
+        return report(back.run());
     }
 
-    private Outcome upgrade(MajorUpgrade upgrade, UpgradeOptions options) {
-        Optional<OperationResult> begun = check ? Optional.empty() : upgrade.rejoin(options);
+    private Outcome upgrade(ClusterClient target, UpgradeOptions options) {
+        Optional<OperationResult> begun = check ? Optional.empty() : target.awaitUpgrade(options);
         if (begun.isPresent()) {
             return report(begun.get());
         }
-        UpgradePlan plan = upgrade.check(options);
+        Operation<UpgradeCheck> upgrade = target.prepare().upgrade(options);
+        UpgradePlan plan = upgrade.plan().plan();
         console().print(VerdictText.text(plan.verdicts(), Colors.of(ctl.host())));
         if (!plan.isPossible()) {
             return report(
@@ -164,7 +168,7 @@ final class UpgradeCommand extends CtlCommand {
         if (check) {
             return Outcome.DONE;
         }
-        if (force && upgrade.hasSchemaErrors() && !ignoreSchemaErrors) {
+        if (force && upgrade.plan().hasSchemaErrors() && !ignoreSchemaErrors) {
             return report(
                     new OperationResult(
                             Outcome.REFUSED,
@@ -172,7 +176,7 @@ final class UpgradeCommand extends CtlCommand {
         }
 
         confirm("Clients are not served while pg_upgrade runs. Upgrade now?");
-        return report(upgrade.start());
+        return report(upgrade.run());
     }
 
     private void confirm(String question) {

@@ -1,10 +1,12 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClientException;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.MemberVersions;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.MemberOperations;
 import io.tamada.ctl.Ctl;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,20 +56,30 @@ final class VersionCommand extends CtlCommand {
             return Outcome.DONE;
         }
         console().line("");
-        ClusterDcs target = ctl.open(cluster, group);
-        MemberOperations operations = new MemberOperations(ctl.access(target));
-        for (GroupView view : target.readAll()) {
+        ClusterClient target = ctl.open(cluster, group);
+
+        for (ClusterSnapshot view : target.snapshots()) {
             for (MemberStatus member : view.members()) {
                 if (members.isEmpty() || members.contains(member.name().value())) {
-                    console()
-                            .line(
-                                    member.name()
-                                            + ": "
-                                            + operations.versions(
-                                                    member, Boolean.getBoolean("tamada.compat")));
+                    console().line(member.name() + ": " + versions(target, member));
                 }
             }
         }
         return Outcome.DONE;
+    }
+
+    private static String versions(ClusterClient target, MemberStatus member) {
+        try {
+            MemberVersions found = target.versions(member);
+            return found.tamada()
+                            .filter(_ -> !Boolean.getBoolean("tamada.compat"))
+                            .map(version -> "Tamada " + version)
+                            .orElse("Patroni " + found.patroni())
+                    + found.postgres().map(version -> " PostgreSQL " + version).orElse("");
+        } catch (ClientException.InvalidConfiguration | ClientException.Interrupted e) {
+            throw e;
+        } catch (ClientException e) {
+            return "failed to get version: " + Errors.text(e);
+        }
     }
 }

@@ -1,10 +1,9 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.ClientException;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.MemberFacts;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.LiveScreen;
 import io.tamada.ctl.terminal.Colors;
@@ -51,32 +50,27 @@ final class WatchCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        ClusterDcs target = ctl.open(cluster, group);
+        ClusterClient target = ctl.open(cluster, group);
         boolean terminal = console().isTerminal();
         LiveScreen screen = new LiveScreen(ctl.host().zone());
         Semaphore changed = new Semaphore(0);
         if (terminal) {
             console().print(CLEAR);
         }
-        try (Subscription _ = target.watch(_ -> changed.release())) {
+        try (Subscription _ = target.onChange(changed::release)) {
             do {
                 changed.drainPermits();
                 show(target, screen, terminal);
-            } while (ctl.host().pauses().pause(PERIOD, changed));
+            } while (ctl.host().sleeper().sleep(PERIOD, changed));
         }
         return Outcome.DONE;
     }
 
-    private void show(ClusterDcs target, LiveScreen screen, boolean terminal) {
+    private void show(ClusterClient target, LiveScreen screen, boolean terminal) {
         List<String> news;
         try {
-            GroupView view = target.read();
-            news =
-                    screen.see(
-                            ctl.host().time().wall(),
-                            view,
-                            MemberFacts.of(
-                                    view.members(), ctl.api().within(target), ctl.host().time()));
+            ClusterSnapshot view = target.snapshot();
+            news = screen.see(ctl.host().time().wall(), view, target.reports(view.members()));
         } catch (ClientException e) {
             news = screen.lost(ctl.host().time().wall(), Errors.text(e));
         }

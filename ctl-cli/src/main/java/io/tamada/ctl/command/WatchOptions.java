@@ -40,7 +40,7 @@ final class WatchOptions {
             } catch (ClientException e) {
                 ctl.console().printError("Error: " + Errors.text(e));
             }
-        } while (ctl.host().pauses().pause(period));
+        } while (ctl.host().sleeper().sleep(period));
     }
 
     private @Nullable Duration period() {

@@ -1,10 +1,10 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.Explanation;
 import io.tamada.client.Outcome;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.ClusterReading;
-import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.journal.ClusterJournal;
+import io.tamada.client.RecordedStep;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.Footer;
@@ -73,28 +73,26 @@ final class WhyCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         Instant from = listFrom();
-        ClusterDcs target = ctl.open(cluster, group);
-        ClusterReading reading = ctl.read(target, true);
-        List<ClusterJournal> journals = journals(target, reading);
-        for (ClusterJournal journal : journals) {
-            if (journals.size() > 1) {
-                console().line("Citus group: " + journal.view().group());
+        ClusterClient target = ctl.open(cluster, group);
+        List<ClusterSnapshot> groups = ctl.survey(target, true);
+        List<WhyText> texts = explain(target, groups);
+        int entries = 0;
+        for (WhyText text : texts) {
+            if (texts.size() > 1) {
+                console().line("Citus group: " + text.view().group());
             }
-            WhyText text =
-                    new WhyText(
-                            journal, ctl.access(target).health(journal.view()), ctl.host().zone());
             if (from == null) {
                 summarize(text);
             } else {
                 list(text, from);
             }
+            entries += text.journal().since(Instant.MIN).size();
         }
-        int entries = journals.stream().mapToInt(j -> j.records().size()).sum();
         if (from == null && entries > 0) {
             console().line("\nUse --all to list all journal entries (%d)".formatted(entries));
         }
-        reading.requireDcs();
-        return journals.stream().allMatch(ClusterJournal::complete)
+        Ctl.requireDcs(groups);
+        return texts.stream().allMatch(text -> text.journal().isComplete())
                 ? Outcome.DONE
                 : Outcome.REFUSED;
     }
@@ -111,24 +109,29 @@ final class WhyCommand extends CtlCommand {
         return seen ? now.minus(Duration.ofHours(1)) : null;
     }
 
-    private List<ClusterJournal> journals(ClusterDcs target, ClusterReading reading) {
-        List<ClusterJournal> journals = new ArrayList<>();
-        for (GroupView view : reading.groups()) {
+    private List<WhyText> explain(ClusterClient target, List<ClusterSnapshot> groups) {
+        List<WhyText> texts = new ArrayList<>();
+        for (ClusterSnapshot view : groups) {
             List<MemberStatus> chosen =
                     view.members().stream()
                             .filter(m -> member == null || m.name().value().equals(member))
                             .toList();
             if (!chosen.isEmpty()) {
-                journals.add(ClusterJournal.read(ctl.access(target), view, chosen));
+                texts.add(
+                        new WhyText(
+                                view,
+                                target.explain(view, chosen),
+                                target.health(view),
+                                ctl.host().zone()));
             }
         }
-        if (journals.isEmpty()) {
+        if (texts.isEmpty()) {
             throw new CtlError(
                     member == null
                             ? "The cluster has no members; check with 'tamadactl list'"
                             : "Member %s does not exist in the cluster".formatted(member));
         }
-        return journals;
+        return texts;
     }
 
     private void summarize(WhyText text) {
@@ -138,13 +141,14 @@ final class WhyCommand extends CtlCommand {
     }
 
     private void list(WhyText text, Instant from) {
-        ClusterJournal journal = text.journal();
+        Explanation journal = text.journal();
         ZoneId zone = ctl.host().zone();
         List<String> head = member == null ? text.answer() : Footer.alarms(journal.members());
         head.forEach(console()::line);
-        if (journal.records().isEmpty() && journal.complete()) {
+        List<RecordedStep> entries = journal.since(from);
+        if (entries.isEmpty() && journal.isComplete()) {
             console().line("The journal is empty");
         }
-        journal.since(from).forEach(entry -> console().print(JournalText.of(entry, zone, seen)));
+        entries.forEach(entry -> console().print(JournalText.of(entry, zone, seen)));
     }
 }

@@ -1,7 +1,7 @@
 package io.tamada.ctl.output;
 
-import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.GroupView;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.HealthReasons;
 import io.tamada.ha.model.FailoverRequest;
@@ -25,8 +25,8 @@ public final class Footer {
     }
 
     /// The footer with the verdict of each group that exists, which asks its members.
-    public static String withHealth(MemberTable table, ClusterAccess access) {
-        return of(table, view -> view.exists() ? health(access.health(view)) : List.of());
+    public static String withHealth(MemberTable table, ClusterClient cluster) {
+        return of(table, view -> view.exists() ? health(cluster.health(view)) : List.of());
     }
 
     /// The state and the failover outlook, on one line.
@@ -60,9 +60,9 @@ public final class Footer {
     }
 
     /// @param last gives the last lines of a group
-    private static String of(MemberTable table, Function<GroupView, List<String>> last) {
+    private static String of(MemberTable table, Function<ClusterSnapshot, List<String>> last) {
         StringBuilder out = new StringBuilder();
-        for (GroupView view : table.groups()) {
+        for (ClusterSnapshot view : table.groups()) {
             List<String> lines = lines(view);
             lines.addAll(last.apply(view));
             if (!lines.isEmpty() && table.citus() && table.groups().size() > 1) {
@@ -73,7 +73,7 @@ public final class Footer {
         return out.toString();
     }
 
-    private static List<String> lines(GroupView view) {
+    private static List<String> lines(ClusterSnapshot view) {
         List<String> lines = new ArrayList<>();
         if (view.settings().paused()) {
             lines.add("Maintenance mode: on");

@@ -1,6 +1,6 @@
 package io.tamada.ctl.output;
 
-import io.tamada.client.internal.journal.JournalRecord;
+import io.tamada.client.RecordedStep;
 import java.time.ZoneId;
 import java.util.Locale;
 
@@ -12,7 +12,7 @@ public final class JournalText {
     private JournalText() {}
 
     /// @param withSeen whether to include the observed state
-    public static String of(JournalRecord entry, ZoneId zone, boolean withSeen) {
+    public static String of(RecordedStep entry, ZoneId zone, boolean withSeen) {
         StringBuilder out = new StringBuilder();
         out.append(TimeText.seconds(entry.at(), zone))
                 .append("  ")

@@ -1,10 +1,10 @@
 package io.tamada.ctl.output;
 
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.MemberFacts;
-import io.tamada.client.internal.Sizes;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.ctl.terminal.Colors;
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.limits.Sizes;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Instant;
@@ -12,6 +12,7 @@ import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,8 +34,8 @@ public final class LiveScreen {
     private final Map<String, Deque<Long>> lags = new TreeMap<>();
     private final Deque<String> news = new ArrayDeque<>();
     private Map<String, String> before = Map.of();
-    private List<MemberFacts> members = List.of();
-    private @Nullable GroupView view;
+    private Map<MemberStatus, MemberReport> members = Map.of();
+    private @Nullable ClusterSnapshot view;
     private @Nullable String trouble;
     private Instant at = Instant.EPOCH;
 
@@ -44,11 +45,15 @@ public final class LiveScreen {
 
     /// Adds a sample.
     ///
+    /// @param reports in the order of the sample's members
     /// @return one line for each change since the previous sample
-    public List<String> see(Instant now, GroupView sample, List<MemberFacts> facts) {
+    public List<String> see(Instant now, ClusterSnapshot sample, List<MemberReport> reports) {
         at = now;
         view = sample;
-        members = facts;
+        members = new LinkedHashMap<>();
+        for (int i = 0; i < reports.size(); i++) {
+            members.put(sample.members().get(i), reports.get(i));
+        }
         List<String> changes = new ArrayList<>();
         if (trouble != null) {
             trouble = null;
@@ -67,7 +72,7 @@ public final class LiveScreen {
             }
         });
         before = states;
-        sample(sample, facts);
+        sample(sample);
         return remember(changes);
     }
 
@@ -89,7 +94,7 @@ public final class LiveScreen {
         return lines;
     }
 
-    private static Map<String, String> states(GroupView view) {
+    private static Map<String, String> states(ClusterSnapshot view) {
         Map<String, String> states = new TreeMap<>();
         states.put("leader", view.leaderName() == null ? "none" : view.leaderName().value());
         if (view.settings().paused()) {
@@ -108,37 +113,34 @@ public final class LiveScreen {
     }
 
     /// Uses the positions from the REST API, which are more recent than those in the DCS.
-    private void sample(GroupView sample, List<MemberFacts> facts) {
-        Lsn end =
-                facts.stream()
-                        .filter(f -> sample.isLeader(f.member()))
-                        .map(member -> member.report().position())
-                        .findFirst()
-                        .orElse(Lsn.ZERO);
-        lags.keySet().retainAll(facts.stream().map(MemberFacts::name).toList());
-        for (MemberFacts each : facts) {
-            if (sample.isLeader(each.member())) {
-                lags.remove(each.name());
-            } else if (!end.isZero() && !each.report().position().isZero()) {
+    private void sample(ClusterSnapshot sample) {
+        MemberReport leader = members.get(sample.leader());
+        Lsn end = leader == null ? Lsn.ZERO : leader.position();
+        lags.keySet().retainAll(sample.members().stream().map(m -> m.name().value()).toList());
+        members.forEach((member, report) -> {
+            if (sample.isLeader(member)) {
+                lags.remove(member.name().value());
+            } else if (!end.isZero() && !report.position().isZero()) {
                 Deque<Long> samples =
-                        lags.computeIfAbsent(each.name(), _ -> new ArrayDeque<>(SAMPLES_MAX));
-                samples.addLast(Math.max(0, end.minus(each.report().position())));
+                        lags.computeIfAbsent(
+                                member.name().value(), _ -> new ArrayDeque<>(SAMPLES_MAX));
+                samples.addLast(Math.max(0, end.minus(report.position())));
                 if (samples.size() > SAMPLES_MAX) {
                     samples.removeFirst();
                 }
             }
-        }
+        });
     }
 
     // ---- Rendering
 
-    public String text(ClusterDcs cluster, Colors colors, int width) {
+    public String text(ClusterClient cluster, Colors colors, int width) {
         StringBuilder out = new StringBuilder();
         out.append(TimeText.seconds(at, zone)).append("  Press Ctrl-C to exit\n");
         if (trouble != null) {
             out.append(colors.red(trouble)).append('\n');
         }
-        GroupView seen = view;
+        ClusterSnapshot seen = view;
         if (seen != null) {
             MemberTable table = MemberTable.of(cluster, List.of(seen), zone);
             out.append(
@@ -150,13 +152,11 @@ public final class LiveScreen {
             out.append("\nReplication lag\n");
             lags.forEach((name, samples) -> out.append(lag(name, samples)));
         }
-        members.stream()
-                .filter(m -> m.report().work() != null)
-                .forEach(m ->
-                        out.append('\n')
-                                .append(m.name())
-                                .append(" is busy: ")
-                                .append(m.report().work()));
+        members.forEach((member, report) -> {
+            if (report.work() != null) {
+                out.append('\n').append(member.name()).append(" is busy: ").append(report.work());
+            }
+        });
         out.append("\nRecent changes\n");
         news.forEach(line -> out.append("  ").append(line).append('\n'));
         return out.toString();

@@ -1,10 +1,8 @@
 package io.tamada.ctl.output;
 
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.Topology;
-import io.tamada.client.internal.UrlAddress;
-import io.tamada.client.internal.config.YamlText;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.ServerAddress;
 import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Lsn;
@@ -25,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param group the requested group; null for all
 public record MemberTable(
         String cluster,
-        List<GroupView> groups,
+        List<ClusterSnapshot> groups,
         boolean citus,
         @Nullable Integer group,
         ZoneId zone) {
@@ -64,7 +62,7 @@ public record MemberTable(
                         Table.Column.left("Tags"));
         List<List<Object>> rows = new ArrayList<>();
         boolean ports = portsAreNeeded();
-        for (GroupView view : groups) {
+        for (ClusterSnapshot view : groups) {
             for (Topology.Placed placed : topology ? Topology.of(view) : Topology.flat(view)) {
                 if (site == null || site.equals(placed.member().site())) {
                     rows.add(row(view, placed, ports, pretty, topology));
@@ -99,13 +97,13 @@ public record MemberTable(
     }
 
     private List<Object> row(
-            GroupView view,
+            ClusterSnapshot view,
             Topology.Placed placed,
             boolean ports,
             boolean pretty,
             boolean flowTags) {
         MemberStatus m = placed.member();
-        UrlAddress address = UrlAddress.of(m.connUrl());
+        ServerAddress address = ServerAddress.of(m.connUrl());
         Positions at = Positions.of(view, m);
         String host = address == null ? "" : ports ? address.toString() : address.host();
         Object tags = m.tags().all().isEmpty() ? "" : m.tags().all();
@@ -132,9 +130,9 @@ public record MemberTable(
         Set<String> hosts = new HashSet<>();
         return groups.stream()
                 .flatMap(g -> g.members().stream())
-                .map(m -> UrlAddress.of(m.connUrl()))
+                .map(m -> ServerAddress.of(m.connUrl()))
                 .filter(Objects::nonNull)
-                .anyMatch(a -> a.port() != UrlAddress.POSTGRES_PORT || !hosts.add(a.host()));
+                .anyMatch(a -> a.port() != ServerAddress.POSTGRES_PORT || !hosts.add(a.host()));
     }
 
     private static String title(String role) {
@@ -196,7 +194,7 @@ public record MemberTable(
 
         private static final Positions NONE = new Positions("", "", "", "");
 
-        static Positions of(GroupView view, MemberStatus member) {
+        static Positions of(ClusterSnapshot view, MemberStatus member) {
             if (view.isLeader(member)) {
                 return NONE;
             }
@@ -211,9 +209,9 @@ public record MemberTable(
             Lsn leader = view.view().status().optime();
             return new Positions(
                     text(received),
-                    view.fromDcs() ? lag(leader, received) : "",
+                    view.outage().isEmpty() ? lag(leader, received) : "",
                     text(replayed),
-                    view.fromDcs() ? lag(leader, replayed) : "");
+                    view.outage().isEmpty() ? lag(leader, replayed) : "");
         }
 
         private static Object text(@Nullable Lsn lsn) {
@@ -228,8 +226,8 @@ public record MemberTable(
         }
     }
 
-    public static MemberTable of(ClusterDcs cluster, List<GroupView> groups, ZoneId zone) {
-        return new MemberTable(cluster.name(), groups, cluster.isCitus(), cluster.group(), zone);
+    public static MemberTable of(ClusterClient cluster, List<ClusterSnapshot> groups, ZoneId zone) {
+        return new MemberTable(cluster.scope(), groups, cluster.isCitus(), cluster.group(), zone);
     }
 
     /// Lines below the table: maintenance mode and a scheduled switchover.

@@ -1,6 +1,5 @@
 package io.tamada.ctl.output;
 
-import io.tamada.client.internal.config.YamlText;
 import io.tamada.dcs.Json;
 import java.util.List;
 import java.util.Locale;

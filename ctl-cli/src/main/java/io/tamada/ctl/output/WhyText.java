@@ -1,8 +1,8 @@
 package io.tamada.ctl.output;
 
-import io.tamada.client.internal.journal.ClusterJournal;
-import io.tamada.client.internal.journal.JournalRecord;
-import io.tamada.client.internal.journal.JournalSummary;
+import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.Explanation;
+import io.tamada.client.RecordedStep;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.HealthReasons;
 import io.tamada.ha.model.MemberName;
@@ -17,7 +17,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /// The one-screen output of `why`.
-public record WhyText(ClusterJournal journal, ClusterHealth health, ZoneId zone) {
+public record WhyText(
+        ClusterSnapshot view, Explanation journal, ClusterHealth health, ZoneId zone) {
 
     /// These limits keep the output within 24 lines for three members.
     private static final int REASONS_MAX = 2;
@@ -27,14 +28,14 @@ public record WhyText(ClusterJournal journal, ClusterHealth health, ZoneId zone)
 
     /// The leader, the last attempt to change it if that was abandoned, and the verdict.
     public List<String> answer() {
-        JournalSummary summary = JournalSummary.of(journal);
-        MemberName leader = journal.view().leaderName();
+
+        MemberName leader = view.leaderName();
         String since =
-                summary.since() == null ? "" : " since " + TimeText.seconds(summary.since(), zone);
-        String reason = summary.reason().isEmpty() ? "" : " (" + summary.reason() + ")";
+                journal.leaderSince().map(at -> " since " + TimeText.seconds(at, zone)).orElse("");
+        String reason = journal.reason().isEmpty() ? "" : " (" + journal.reason() + ")";
         List<String> lines = new ArrayList<>();
         lines.add((leader == null ? "No leader" : "Leader: " + leader) + since + reason);
-        JournalRecord abandoned = JournalSummary.abandoned(journal.records());
+        RecordedStep abandoned = journal.abandoned().orElse(null);
         if (abandoned != null) {
             lines.add(
                     "Abandoned switchover or failover at %s: %s"
@@ -45,7 +46,7 @@ public record WhyText(ClusterJournal journal, ClusterHealth health, ZoneId zone)
         lines.add(
                 "Health: "
                         + health.summary()
-                        + (journal.view().settings().paused() ? ". Maintenance mode: on" : ""));
+                        + (view.settings().paused() ? ". Maintenance mode: on" : ""));
         lines.addAll(reasons(_ -> true).stream().limit(ALARMS_MAX).toList());
 
         return lines;
@@ -54,15 +55,15 @@ public record WhyText(ClusterJournal journal, ClusterHealth health, ZoneId zone)
     /// The answer, the decisions that led to it, and the latest decision of each member.
     public List<String> cluster() {
         List<String> lines = answer();
-        section(lines, "Key decisions:", JournalSummary.of(journal).decisions(), REASONS_MAX);
-        List<JournalRecord> latest =
+        section(lines, "Key decisions:", journal.keyDecisions(), REASONS_MAX);
+        List<RecordedStep> latest =
                 journal.members().stream().flatMap(m -> journal.latest(m, 1).stream()).toList();
         // Without a leader, the reasons explain why each member does not take over.
         section(
                 lines,
                 "Latest decision of each member:",
                 latest,
-                journal.view().leaderName() == null ? REASONS_MAX : 0);
+                view.leaderName() == null ? REASONS_MAX : 0);
         return lines;
     }
 
@@ -99,11 +100,11 @@ public record WhyText(ClusterJournal journal, ClusterHealth health, ZoneId zone)
     }
 
     private void section(
-            List<String> lines, String title, List<JournalRecord> records, int reasonsMax) {
+            List<String> lines, String title, List<RecordedStep> records, int reasonsMax) {
         if (!records.isEmpty()) {
             lines.addAll(List.of("", title));
         }
-        for (JournalRecord each : records) {
+        for (RecordedStep each : records) {
             lines.add(
                     "  %s  %s: [%s] %s"
                             .formatted(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.tamada.ha.HaEvent;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
@@ -48,11 +49,20 @@ class NodeInProcessTest {
                 () -> first.status().primary() && first.status().fenced());
         TamadaNode second =
                 clusters.closing(
-                        TamadaNode.fromConfig(two.settings().root()).listener(events::add).start());
+                        TamadaNode.fromConfig(two.settings().root())
+                                .set("tags.rack", "b")
+                                .listener(events::add)
+                                .start());
         Eventually.await(
                 "the standby streams",
                 Cluster.TIMEOUT,
                 () -> two.query("SELECT status FROM pg_stat_wal_receiver").equals("streaming"));
+        assertThat(ConfigDocument.of(second.statusDocument()).at("tags", "rack")).isEqualTo("b");
+        assertThat(first.metrics())
+                .anyMatch(metric -> metric.name().equals("patroni_primary") && metric.value() == 1);
+        List<HaEvent> later = new CopyOnWriteArrayList<>();
+        clusters.closing(second.listen(later::add));
+
         assertThatThrownBy(() -> TamadaNode.fromConfig(one.configuration()).start())
                 .isInstanceOf(NodeException.class)
                 .hasMessageContaining("in use");
@@ -69,12 +79,17 @@ class NodeInProcessTest {
         again.close();
         assertThat(one.postmaster()).isEmpty();
         assertThat(again.awaitTermination()).isZero();
+        assertThat(again.termination().toCompletableFuture()).isCompletedWithValue(0);
         Eventually.await(
                 "the handover",
                 () ->
                         second.status().primary()
-                                && events.stream()
-                                        .anyMatch(HaEvent.LeaseAcquired.class::isInstance));
+                                && Stream.of(events, later)
+                                        .allMatch(all ->
+                                                all.stream()
+                                                        .anyMatch(
+                                                                HaEvent.LeaseAcquired.class
+                                                                        ::isInstance)));
         second.close();
 
         Eventually.await(

@@ -7,6 +7,11 @@ import static io.tamada.dist.cluster.UpgradeFixture.programs;
 import static io.tamada.dist.cluster.UpgradeFixture.tableFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.client.ClusterClient;
+import io.tamada.client.OperationResult;
+import io.tamada.client.UpgradeOptions;
+import io.tamada.client.UpgradePlan;
+import io.tamada.client.UpgradeStatus;
 import io.tamada.dist.Programs;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
@@ -71,6 +76,25 @@ class UpgradeTest {
     @Test
     void standbysKeepTheirTableFilesAndNoCommitIsLost() throws Exception {
         upgradeAndFinish(start(15, "{}", UpgradeFixture.Layout.PLAIN), 17);
+    }
+
+    @Test
+    @Tag("full")
+    void aProgramUpgradesWithoutAWayBack() throws Exception {
+        UpgradeFixture fixture = start(15, "{}", UpgradeFixture.Layout.PLAIN);
+        ClusterClient client =
+                clusters.closing(ClusterClient.fromConfig(fixture.leader.configuration()).open());
+        UpgradeOptions options = UpgradeOptions.to(programs(17).toString());
+        String rows = digest(fixture.leader);
+
+        assertThat(client.checkUpgrade(options.holding("pg2")).members())
+                .containsEntry("pg2", UpgradePlan.Method.HOLD);
+        assertThat(client.upgrade(options.withoutWayBack())).matches(OperationResult::isSuccess);
+        awaitVersion(17, rows, fixture.cluster.members());
+
+        assertThat(client.finishUpgrade()).matches(OperationResult::isSuccess);
+        assertThat(client.upgradeStatus().orElseThrow().phase())
+                .isEqualTo(UpgradeStatus.Phase.FINISHED);
     }
 
     @Test

@@ -81,6 +81,31 @@ public final class ConfigDocument {
         return changed;
     }
 
+    /// Sets the value at a dotted path, such as `postgresql.parameters.work_mem`. Everything after
+    /// `postgresql.parameters.` is one name, because a parameter's name may contain dots.
+    ///
+    /// @param value null deletes the key, and the parents that become empty
+    public ConfigDocument with(String path, @Nullable Object value) {
+        int parts = path.startsWith("postgresql.parameters.") ? 3 : -1;
+        return with(List.of(path.split("\\.", parts)), value);
+    }
+
+    private ConfigDocument with(List<String> path, @Nullable Object value) {
+        String key = path.getFirst();
+        Object here = value;
+        if (path.size() > 1) {
+            ConfigDocument child = section(key).with(path.subList(1, path.size()), value);
+            here = child.root.isEmpty() ? null : child.root;
+        }
+        Map<String, @Nullable Object> result = new LinkedHashMap<>(root);
+        if (here == null) {
+            result.remove(key);
+        } else {
+            result.put(key, here);
+        }
+        return of(result);
+    }
+
     /// Compares by key sets and by the text of the leaves, so that `2` equals `"2"`.
     public boolean sameText(ConfigDocument other) {
         return text(root).equals(text(other.root));

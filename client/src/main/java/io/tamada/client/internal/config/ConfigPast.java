@@ -1,8 +1,8 @@
 package io.tamada.client.internal.config;
 
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.ConfigRevision;
 import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.InvalidRequest;
 import io.tamada.client.internal.MemberApi;
 import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.Timestamps;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record ConfigReview(ClusterAccess access, ConfigChange change) {
 
     /// The subject of a finding that is the same on all members.
-    public static final String DOCUMENT = "configuration";
+    private static final String DOCUMENT = "configuration";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

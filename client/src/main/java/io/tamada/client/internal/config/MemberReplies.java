@@ -1,5 +1,6 @@
 package io.tamada.client.internal.config;
 
+import io.tamada.client.internal.MemberFacts;
 import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
@@ -7,9 +8,6 @@ import io.tamada.ha.model.MemberStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +19,11 @@ final class MemberReplies {
     /// @param request must have a timeout
     static Map<MemberStatus, RestReply> of(
             List<MemberStatus> members, Function<MemberStatus, RestReply> request) {
-        Map<MemberStatus, CompletableFuture<RestReply>> asked = new LinkedHashMap<>();
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            members.forEach(m ->
-                    asked.put(m, CompletableFuture.supplyAsync(() -> request.apply(m), threads)));
-        }
+        List<RestReply> answers = MemberFacts.concurrently(members, request);
         Map<MemberStatus, RestReply> replies = new LinkedHashMap<>();
-        asked.forEach((member, reply) -> replies.put(member, reply.join()));
+        for (int i = 0; i < members.size(); i++) {
+            replies.put(members.get(i), answers.get(i));
+        }
         return replies;
     }
 

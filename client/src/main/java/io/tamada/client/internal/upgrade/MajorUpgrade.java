@@ -1,5 +1,6 @@
 package io.tamada.client.internal.upgrade;
 
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.UpgradeOptions;
@@ -8,13 +9,12 @@ import io.tamada.client.UpgradeStatus;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.InvalidRequest;
 import io.tamada.client.internal.RestReply;
-import io.tamada.client.internal.Sizes;
 import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.limits.Sizes;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;

@@ -1,4 +1,4 @@
-package io.tamada.client.internal.sql;
+package io.tamada.ctl.sql;
 
 import io.tamada.configuration.PythonText;
 import io.tamada.dcs.Json;

@@ -1,5 +1,6 @@
-package io.tamada.client.internal;
+package io.tamada.ctl.output;
 
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import java.util.ArrayList;
@@ -21,20 +22,20 @@ public final class Topology {
         }
     }
 
-    private final GroupView view;
+    private final ClusterSnapshot view;
     private final Set<MemberName> placed = new LinkedHashSet<>();
     private final List<Placed> result = new ArrayList<>();
 
-    private Topology(GroupView view) {
+    private Topology(ClusterSnapshot view) {
         this.view = view;
     }
 
     /// All members without indentation, by name.
-    public static List<Placed> flat(GroupView view) {
+    public static List<Placed> flat(ClusterSnapshot view) {
         return view.members().stream().map(m -> new Placed(m, 0)).toList();
     }
 
-    public static List<Placed> of(GroupView view) {
+    public static List<Placed> of(ClusterSnapshot view) {
         Topology tree = new Topology(view);
         MemberStatus leader = view.leader();
         if (leader != null) {

@@ -1,4 +1,4 @@
-package io.tamada.client.internal.config;
+package io.tamada.ctl.output;
 
 import io.tamada.client.ClientException;
 import io.tamada.configuration.Findings;

@@ -1,7 +1,7 @@
-package io.tamada.client.internal.sql;
+package io.tamada.ctl.sql;
 
 import io.tamada.client.ClientException;
-import io.tamada.client.internal.UrlAddress;
+import io.tamada.client.ServerAddress;
 import io.tamada.dcs.zone.ZoneAliases;
 import io.tamada.ha.model.Errors;
 import java.sql.Connection;
@@ -36,7 +36,7 @@ public record SqlClient(
     }
 
     /// @param recovery the required result of `pg_is_in_recovery()`; null for any
-    public Result run(UrlAddress address, String sql, @Nullable Boolean recovery) {
+    public Result run(ServerAddress address, String sql, @Nullable Boolean recovery) {
         try (Connection connection = connect(address)) {
             if (recovery != null && !recovery.equals(isInRecovery(connection))) {
                 return new Result.NoConnection();
@@ -52,12 +52,12 @@ public record SqlClient(
     }
 
     /// Opens a new connection, which the caller must close.
-    public Connection connect(UrlAddress address) throws SQLException {
+    public Connection connect(ServerAddress address) throws SQLException {
         return ZoneAliases.untilAccepted(
                 () -> DriverManager.getConnection(url(address), properties()));
     }
 
-    private String url(UrlAddress address) {
+    private String url(ServerAddress address) {
         return "jdbc:postgresql://" + address + "/" + (database == null ? "" : database);
     }
 

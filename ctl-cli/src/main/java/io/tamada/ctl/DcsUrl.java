@@ -1,6 +1,7 @@
-package io.tamada.client.internal;
+package io.tamada.ctl;
 
 import io.tamada.client.ClientException;
+import io.tamada.client.ServerAddress;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param section the configuration section of the DCS, which is also the scheme
 /// @param namespace null when the URL has none
 public record DcsUrl(
-        String section, StoreUrl form, UrlAddress address, @Nullable String namespace) {
+        String section, StoreUrl form, ServerAddress address, @Nullable String namespace) {
 
     /// The URL schemes of the installed backends.
     public static SortedMap<String, StoreUrl> schemes(DcsProviders providers) {
@@ -36,7 +37,7 @@ public record DcsUrl(
         int slash = rest.indexOf('/');
         String authority = slash < 0 ? rest : rest.substring(0, slash);
         String path = slash < 0 ? "" : rest.substring(slash).replaceAll("/+$", "");
-        UrlAddress address = UrlAddress.ofAuthority(authority, 0);
+        ServerAddress address = ServerAddress.ofAuthority(authority, 0);
         if (address == null) {
             throw new ClientException("--dcs-url: '%s' has no valid port".formatted(text));
         }
@@ -52,7 +53,7 @@ public record DcsUrl(
         return new DcsUrl(
                 scheme,
                 form,
-                new UrlAddress(host, port == 0 ? form.port() : port),
+                new ServerAddress(host, port == 0 ? form.port() : port),
                 path.isEmpty() ? null : path);
     }
 

@@ -1,4 +1,4 @@
-package io.tamada.client.internal;
+package io.tamada.ha.limits;
 
 import java.util.Locale;
 

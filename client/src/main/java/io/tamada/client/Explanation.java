@@ -1,0 +1,69 @@
+package io.tamada.client;
+
+import io.tamada.client.internal.journal.ClusterJournal;
+import io.tamada.client.internal.journal.JournalRecord;
+import io.tamada.client.internal.journal.JournalSummary;
+import io.tamada.ha.model.MemberStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Why a member is the leader, or why there is none, from the members' decision journals. All lists
+/// are oldest first.
+public final class Explanation {
+    private final ClusterJournal journal;
+    private final JournalSummary summary;
+
+    Explanation(ClusterJournal journal) {
+        this.journal = journal;
+        summary = JournalSummary.of(journal);
+    }
+
+    /// Returns the members that were asked.
+    public List<MemberStatus> members() {
+        return journal.members();
+    }
+
+    /// Returns whether each of them has returned its journal. Patroni members have none.
+    public boolean isComplete() {
+        return journal.complete();
+    }
+
+    /// Returns when the leader took over; empty if that is unknown or there is no leader.
+    public Optional<Instant> leaderSince() {
+        return Optional.ofNullable(summary.since());
+    }
+
+    /// Returns a short phrase for people; empty if there is no leader and the journals show no
+    /// cause.
+    public String reason() {
+        return summary.reason();
+    }
+
+    /// Returns the decisions that led to this state.
+    public List<RecordedStep> keyDecisions() {
+        return steps(summary.decisions());
+    }
+
+    /// Returns the decision that ended a switchover or failover without a new leader; empty if
+    /// there was none since the leader took over.
+    public Optional<RecordedStep> abandoned() {
+        return Optional.ofNullable(JournalSummary.abandoned(journal.records()))
+                .map(RecordedStep::new);
+    }
+
+    /// Returns the entries from this time on, and the newest of each member, which still applies.
+    public List<RecordedStep> since(Instant from) {
+        return steps(journal.since(from));
+    }
+
+    /// Returns at most `limit` of a member's latest decisions: one for each rule, without routine
+    /// ones.
+    public List<RecordedStep> latest(MemberStatus member, int limit) {
+        return steps(journal.latest(member, limit));
+    }
+
+    private static List<RecordedStep> steps(List<JournalRecord> records) {
+        return records.stream().map(RecordedStep::new).toList();
+    }
+}

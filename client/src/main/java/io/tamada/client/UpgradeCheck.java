@@ -1,0 +1,23 @@
+package io.tamada.client;
+
+/// The members' checks before a major upgrade.
+public final class UpgradeCheck {
+    private final UpgradePlan plan;
+    private final boolean schemaErrors;
+
+    UpgradeCheck(UpgradePlan plan, boolean schemaErrors) {
+        this.plan = plan;
+        this.schemaErrors = schemaErrors;
+    }
+
+    /// Returns what the upgrade would do, and what stands in its way.
+    public UpgradePlan plan() {
+        return plan;
+    }
+
+    /// Returns whether the schema has failed its trial on the new version. That is only a warning
+    /// in the plan, but the upgrade would probably stop the primary and then roll back.
+    public boolean hasSchemaErrors() {
+        return schemaErrors;
+    }
+}

@@ -1,0 +1,191 @@
+package io.tamada.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tamada.client.ClientException;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ConfigCheck;
+import io.tamada.client.ConfigTrial;
+import io.tamada.client.Operation;
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.RestartOptions;
+import io.tamada.client.StandbySource;
+import io.tamada.client.SwitchoverRequest;
+import io.tamada.client.Verdict;
+import io.tamada.dcs.health.HealthReasons;
+import io.tamada.ha.model.ConfigDocument;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.Collections;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The calls of [ClusterClient] that no command makes in this form.
+class ClientCallsTest {
+
+    private static final String WORK_MEM = "postgresql.parameters.work_mem";
+
+    @TempDir Path home;
+    Bench bench;
+    ClusterClient client;
+
+    @BeforeEach
+    void begin() {
+        bench = new Bench(home).pair().reporting();
+        client = bench.client();
+    }
+
+    @AfterEach
+    void end() {
+        client.close();
+        bench.close();
+    }
+
+    @Test
+    void aDottedKeyIsAPath() {
+        assertThat(
+                        client.editConfig(
+                                        Map.of(
+                                                WORK_MEM,
+                                                "8MB",
+                                                "postgresql.parameters.auto_explain.log_min_duration",
+                                                5))
+                                .outcome())
+                .isEqualTo(Outcome.DONE);
+        assertThat(client.config().section("postgresql", "parameters").root())
+                .isEqualTo(
+                        Map.of(
+                                "max_connections",
+                                100L,
+                                "work_mem",
+                                "8MB",
+                                "auto_explain.log_min_duration",
+                                5L));
+        assertThat(client.config().root()).doesNotContainKey(WORK_MEM);
+
+        assertThat(client.editConfig(Collections.singletonMap(WORK_MEM, null)).isSuccess())
+                .isTrue();
+        assertThat(bench.valueOf("config")).doesNotContain("work_mem");
+    }
+
+    @Test
+    void aDottedKeyThatWouldBeStoredAsItIsIsRefusedAndCanBeDeleted() {
+        ConfigDocument flat = ConfigDocument.of(Map.of(WORK_MEM, "8MB"));
+
+        assertThat(client.editConfig(config -> config.patched(flat)).message())
+                .contains("write it as nested keys");
+        assertThat(
+                        client.editConfig(
+                                        Map.of("postgresql", Map.of("parameters.work_mem", "8MB")))
+                                .outcome())
+                .isEqualTo(Outcome.REFUSED);
+        assertThat(bench.valueOf("config")).doesNotContain("work_mem");
+
+        assertThat(client.forceConfig(config -> config.patched(flat)).isSuccess()).isTrue();
+        assertThat(client.config().root()).containsKey(WORK_MEM);
+        assertThat(client.editConfig(Collections.singletonMap(WORK_MEM, null)).isSuccess())
+                .isTrue();
+        assertThat(bench.valueOf("config")).doesNotContain("work_mem");
+    }
+
+    @Test
+    void aCheckAsksTheMembersAndStoresNothing() {
+        bench.api("pg0").answer("POST /config-check", 200, "{\"rejected\": [\"work_mem: bad\"]}");
+
+        ConfigCheck check = client.checkConfig(config -> config.with(WORK_MEM, "lots"));
+
+        assertThat(check.changes()).containsExactly(WORK_MEM + ": (not set) -> lots");
+        assertThat(check.findings()).contains(Verdict.problem("pg0", "work_mem: bad", ""));
+        assertThat(bench.valueOf("config")).doesNotContain("lots");
+    }
+
+    @Test
+    void aPreparedEditIsNotStoredOverAConcurrentOne() {
+        Operation<ConfigCheck> edit =
+                client.prepare()
+                        .editConfig(config -> config.with("loop_wait", 5), ConfigTrial.NONE);
+        bench.key("config", "{\"ttl\":40}");
+
+        assertThat(edit.run().message()).contains("concurrent changes");
+        assertThat(bench.valueOf("config")).isEqualTo("{\"ttl\":40}");
+    }
+
+    @Test
+    void theRequestsToAMemberCarryTheirConditions() {
+        FakeMembers standby =
+                bench.api("pg1")
+                        .answer("POST /restart", 202, "")
+                        .answer("DELETE /restart", 200, "")
+                        .answer("POST /reload", 202, "");
+        RestartOptions options =
+                RestartOptions.NOW
+                        .ifPending()
+                        .ifOlderThan("17.2")
+                        .scheduledAt(OffsetDateTime.parse("2030-01-01T00:00:00Z"));
+
+        assertThat(client.restart("pg1", options).outcome()).isEqualTo(Outcome.ACCEPTED);
+        assertThat(client.cancelRestart("pg1").outcome()).isEqualTo(Outcome.DONE);
+        assertThat(client.reload("pg1").outcome()).isEqualTo(Outcome.ACCEPTED);
+
+        assertThat(standby.requests())
+                .containsExactly(
+                        "POST /restart {\"restart_pending\": true, \"postgres_version\": \"17.2\", \"schedule\": \"2030-01-01T00:00:00+00:00\"}",
+                        "DELETE /restart",
+                        "POST /reload");
+    }
+
+    @Test
+    void aSwitchoverCarriesItsMaximumGapAndIsRequestedOnce() {
+        FakeMembers leader = bench.api("pg0").answer("POST /switchover", 200, "done");
+        SwitchoverRequest request = SwitchoverRequest.to("pg1");
+
+        assertThat(client.switchover(request.withMaxGap(Duration.ZERO)))
+                .isEqualTo(
+                        new OperationResult(Outcome.REFUSED, "maxGap must be at least 1 second"));
+        assertThatThrownBy(() ->
+                        client.prepare()
+                                .switchover(client.snapshot(), request.withMaxGap(Duration.ZERO)))
+                .isInstanceOf(ClientException.InvalidRequest.class);
+        Operation<?> switchover =
+                client.prepare()
+                        .switchover(client.snapshot(), request.withMaxGap(Duration.ofSeconds(5)));
+        assertThat(leader.requests()).noneMatch(sent -> sent.startsWith("POST"));
+
+        assertThat(switchover.start()).isEqualTo(switchover.run());
+        assertThat(leader.requests())
+                .filteredOn(sent -> sent.startsWith("POST"))
+                .containsExactly(
+                        "POST /switchover {\"candidate\": \"pg1\", \"leader\": \"pg0\", \"max_gap\": 5}");
+    }
+
+    @Test
+    void aClusterIsDemotedToFollowAnArchive() {
+        FakeMembers leader = bench.api("pg0").answer("PATCH /config", 200, "{}");
+
+        assertThat(
+                        client.prepare()
+                                .demoteCluster(StandbySource.archive("fetch %f %p"))
+                                .start()
+                                .outcome())
+                .isEqualTo(Outcome.ACCEPTED);
+        assertThat(leader.requests())
+                .containsExactly(
+                        "PATCH /config {\"standby_cluster\": {\"restore_command\": \"fetch %f %p\"}}");
+    }
+
+    @Test
+    void theVerdictNamesAMemberThatDoesNotRespond() {
+        bench.api("pg1").close();
+
+        assertThat(client.health().reasons())
+                .anyMatch(reason ->
+                        reason.about().equals("pg1")
+                                && reason.alarm().is(HealthReasons.UNREACHABLE));
+    }
+}
