@@ -1,21 +1,21 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # sourced by dev/package-hosts, which shares the variables
-# The first year of a server that pg_createcluster made, after docs/existing-server.md has turned it into a cluster.
+# The first year of a server that pg_createcluster made, after docs/migration.md has turned it into a cluster.
 . dev/package-scenarios/lib/year.sh
 
 prepare_host() {
     install_packages "$1"
-    block existing-server '5. Add members' | sed "s/17/$version/" | run "$1"
+    block migration '5. Add members' | sed "s/17/$version/" | run "$1"
 }
 
 take_over() {
     local host started
     started=$(sql "$any_primary" 'SELECT pg_postmaster_start_time()')
     block getting-started '1. Install' 2 | grep -v systemctl | run 1
-    block existing-server '1. Disable the old service' | run 1
-    sql "$any_primary" "$(block existing-server '2. Create the roles' | sed "s/change-me/$password/")"
-    block existing-server '3. Generate the configuration' | sed "1i export PGPASSWORD=$password" | run 1
-    block existing-server '3. Generate the configuration' 2 | sed "s/change-me/$password/" | merge 1
-    block existing-server '4. Start the agent' | run 1
+    block migration '1. Disable the old service' | run 1
+    sql "$any_primary" "$(block migration '2. Create the roles' | sed "s/#FIXME/$password/")"
+    block migration '3. Generate the configuration' | sed "1i export PGPASSWORD=$password" | run 1
+    block migration '3. Generate the configuration' 2 | sed "s/#FIXME/$password/" | merge 1
+    block migration '4. Start the agent' | run 1
     for host in 2 3; do
         create "$host" "$clean"
         prepare_host "$host"
@@ -23,7 +23,7 @@ take_over() {
     done
     eventually has_standbys 2
     prints "$started" sql "$any_primary" 'SELECT pg_postmaster_start_time()' >/dev/null || fail "the server was restarted"
-    block existing-server '5. Add members' 2 | run 1
+    block migration '5. Add members' 2 | run 1
 }
 
 say "Setting up a server without Tamada"

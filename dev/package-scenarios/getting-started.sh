@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # sourced by dev/package-hosts, which sets the variables
 # The three-member sample behind HAProxy, PgBouncer and keepalived.
+. dev/package-scenarios/lib/manual.sh
 
 # Writes through PgBouncer and HAProxy, and through the virtual address, reach the primary. HAProxy's other port leads to a standby.
 clients_are_routed() {
@@ -30,7 +31,7 @@ sql "$any_primary" 'CREATE TABLE written ()'
 
 say "Adding HAProxy, PgBouncer and keepalived"
 on "$proxy" apt-get install haproxy pgbouncer >/dev/null
-awk '/^```/ { code = !code; next } code' "$root/opt/tamada/docs/haproxy.md" | on "$proxy" tee /etc/haproxy/haproxy.cfg >/dev/null
+block clients HAProxy | on "$proxy" tee /etc/haproxy/haproxy.cfg >/dev/null
 on "$proxy" cp /opt/tamada/integrations/pgbouncer/pgbouncer.ini /etc/pgbouncer/
 echo '"postgres" "test-password"' | on "$proxy" tee /etc/pgbouncer/userlist.txt >/dev/null
 on "$proxy" systemctl restart haproxy pgbouncer

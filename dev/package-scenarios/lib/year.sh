@@ -61,7 +61,7 @@ refuses_reload() {
 
 make_mistakes() {
     refuses_reload 'tags: [unclosed'
-    refuses_reload "$(block fencing 'Set up the watchdog' 2)"
+    refuses_reload "$(block failover 'Set up the watchdog' 2)"
     on 1 journalctl -u tamada -p warning >"$work/warnings"
     grep -q 'was not reloaded' "$work/warnings" || fail "the journal does not file errors as such"
     ! grep 'no action' "$work/warnings" || fail "the journal files routine lines as warnings"
@@ -70,24 +70,24 @@ make_mistakes() {
 
 load_softdog() {
     cp dev/package-scenarios/lib/modprobe "$work/host$1/usr/local/sbin/"
-    block fencing 'Set up the watchdog' | run "$1"
+    block failover 'Set up the watchdog' | run "$1"
 }
 
 add_watchdog() {
     each load_softdog
-    { block fencing 'Set up the watchdog' 2 && echo '  driver: testing'; } | round
+    { block failover 'Set up the watchdog' 2 && echo '  driver: testing'; } | round
     eventually on "$(primary)" sh -c 'journalctl -u tamada | grep "Armed watchdog"'
 }
 
 install_callback() {
-    block callbacks 'Example: move a virtual IP address' >"$work/host$1/etc/tamada/callback.sh"
-    block callbacks 'Example: move a virtual IP address' 2 | run "$1"
+    block clients 'Virtual IP address' >"$work/host$1/etc/tamada/callback.sh"
+    block clients 'Virtual IP address' 2 | run "$1"
 }
 
 address_follows() { eventually prints "$(primary)" sql host=10.0.0.100 "SELECT $host_number"; }
 
 add_virtual_address() {
-    block callbacks Callbacks | round
+    block clients Callbacks | round
     each install_callback
     address_follows
 }
@@ -121,18 +121,18 @@ turn_on_tls() {
 
 install_pgbackrest() {
     run "$1" <<<'apt install pgbackrest'
-    block backups 'Archive with pgBackRest' | sed "s|/var/lib/postgresql/tamada|$(setting .postgresql.data_dir)|" >"$work/host$1/etc/pgbackrest.conf"
+    block recovery 'Archive with pgBackRest' | sed "s|/var/lib/postgresql/tamada|$(setting .postgresql.data_dir)|" >"$work/host$1/etc/pgbackrest.conf"
 }
 
-back_up() { block backups 'Scheduled backups' | run "$1" postgres; }
+back_up() { block recovery 'Scheduled backups' | run "$1" postgres; }
 
 add_backups() {
     each install_pgbackrest
-    block backups 'Archive with pgBackRest' 2 >"$work/host1/archive.yml"
+    block recovery 'Archive with pgBackRest' 2 >"$work/host1/archive.yml"
     run 1 <<<'tamadactl edit-config --force --apply /archive.yml'
     eventually on 1 sh -c '[ "$(tamadactl list | grep -c archive_mode)" = 3 ]'
     run 1 <<<'tamadactl restart demo --rolling --force'
-    block backups 'Archive with pgBackRest' 3 | run "$(primary)" postgres
+    block recovery 'Archive with pgBackRest' 3 | run "$(primary)" postgres
     each back_up
     run 1 postgres <<<'[ "$(pgbackrest info | grep -c "full backup:")" = 1 ]'
 }
@@ -140,11 +140,11 @@ add_backups() {
 rotate_secrets() {
     local host number raft rest
     for host in "${members[@]}"; do
-        block security 'Rotate the passwords' | merge "$host"
+        block security "Rotate PostgreSQL's passwords" | merge "$host"
     done
-    sql "$any_primary" "$(block security 'Rotate the passwords' 2)"
+    sql "$any_primary" "$(block security "Rotate PostgreSQL's passwords" 2)"
     password=$(setting .postgresql.authentication.superuser.password)
-    block security 'Rotate the passwords' 3 | grep reload | run 1
+    block security "Rotate PostgreSQL's passwords" 3 | grep reload | run 1
 
     raft=$(setting .raft.password) rest=$(setting .restapi.authentication.password)
     for number in 1 2 3; do
@@ -159,7 +159,7 @@ rotate_secrets() {
     for host in "${members[@]}"; do
         certify "$host" next
     done
-    block operations 'Renew certificates' | by_line
+    block security 'Renew certificates' | by_line
     eventually on 1 tamadactl doctor demo
 }
 

@@ -352,7 +352,7 @@ static int watch(int64_t generation, int parent) {
 int main(int count, char **arguments) {
     if (count != 6) {
         fprintf(stderr, "Usage: lease-guard FILE GENERATION AGENT_PID DATA_DIRECTORY PROGRAM\n"
-                        "Started by the Tamada agent; see docs/fencing.md.\n");
+                        "Started by the Tamada agent; see docs/failover.md.\n");
         return 2;
     }
     int parent = atoi(arguments[3]);

@@ -114,9 +114,8 @@ public final class Operations {
     }
 
     /// Prepares restarts in place. Immediate ones stop at the first member that fails to start. The
-    /// progress listener gets each member's result, and the operation has the worst.
-    ///
-    /// @return the members in their order; a standby may restart both before and after its primary
+    /// progress listener gets each member's result, and the operation has the worst. The plan has
+    /// the members in their order; a standby may restart before and after its primary.
     public Operation<List<MemberStatus>> restart(
             List<ClusterSnapshot> seen, Predicate<MemberStatus> chosen, RestartRequest restart) {
         MemberOperations members = new MemberOperations(access);
@@ -209,31 +208,30 @@ public final class Operations {
         return new Operation<>(new UpgradeCheck(plan, upgrade.hasSchemaErrors()), upgrade::start);
     }
 
-    /// Prepares the rollback of a major upgrade.
+    /// Prepares the rollback of a major upgrade. The plan names the member whose old data replaces
+    /// what the new version has written. If it is empty, the rollback discards nothing, or is
+    /// invalid by the time it runs.
     ///
     /// @param assumeStopped whether the servers of absent members are known to be stopped
-    /// @return the member whose old data replaces what the new version has written; empty if the
-    ///   rollback discards nothing, in which case it is invalid if it would by the time it runs
     public Operation<Optional<String>> rollBackUpgrade(boolean assumeStopped) {
         MajorUpgrade upgrade = new MajorUpgrade(access, assumeStopped);
         Optional<String> successor = upgrade.checkRollback();
         return new Operation<>(successor, () -> upgrade.rollBack(successor.isPresent()));
     }
 
-    /// Prepares the end of a major upgrade.
+    /// Prepares the end of a major upgrade. If that gives up a rollback, the plan names the member
+    /// that takes over with its upgraded data, and what the old version has written since is
+    /// discarded.
     ///
     /// @param assumeStopped whether the servers of absent members are known to be stopped
-    /// @return the member that takes over with its upgraded data if this gives up a rollback, which
-    ///   discards what the old version has written since; empty otherwise
     public Operation<Optional<String>> finishUpgrade(boolean assumeStopped) {
         MajorUpgrade upgrade = new MajorUpgrade(access, assumeStopped);
         return new Operation<>(upgrade.checkFinish(), upgrade::finish);
     }
 
-    /// Prepares the removal of a failed voter from an embedded DCS.
+    /// Prepares the removal of a failed voter from an embedded DCS. The plan has all voters.
     ///
     /// @param address as [ClusterClient#storeServers()] lists it
-    /// @return all voters
     public Operation<List<StoreServers.Server>> removeStoreServer(String address) {
         StoreServerRemoval removal = new StoreServerRemoval(access, address);
         return new Operation<>(removal.validate(), removal::run);

@@ -77,7 +77,7 @@ final class AgentSettings {
                 local(
                                 "site",
                                 TEXT,
-                                "The member's [site](replication.md#sites), such as its data center.")
+                                "The member's [site](../replication.md#sites), such as its data center.")
                         .env("SITE"),
                 local(
                                 "thread_pool_size",

@@ -251,7 +251,7 @@ final class PostgresSettingsList {
                                 both(
                                         "postgresql.post_upgrade",
                                         TEXT,
-                                        "Command run on the leader before the primary starts after a [major upgrade](upgrades.md#wal-archive) or its rollback. Limited to `pg_ctl_timeout`."),
+                                        "Command run on the leader before the primary starts after a [major upgrade](../upgrades.md#wal-archive) or its rollback. Limited to `pg_ctl_timeout`."),
                                 both(
                                         "postgresql.before_stop",
                                         TEXT,

@@ -10,7 +10,7 @@ public final class GlobalOptions {
             names = {"-c", "--config-file"},
             paramLabel = "PATH",
             description =
-                    "Configuration file or directory; a member's file can be used. Default: $PATRONICTL_CONFIG_FILE, then ~/.config/tamada/tamadactl.yaml, then ~/.config/patroni/patronictl.yaml.")
+                    "Configuration file or directory; a member's file can be used. Default: $PATRONICTL_CONFIG_FILE, then ~/.config/tamada/tamadactl.yaml, then ~/.config/patroni/patronictl.yaml, then /etc/tamada/node.yml.")
     @Nullable String configFile;
 
     @Option(

@@ -51,7 +51,7 @@ class DocumentedCommandsTest {
     }
 
     private static List<Path> documents() throws IOException {
-        try (Stream<Path> files = Files.list(TOP.resolve("docs"))) {
+        try (Stream<Path> files = Files.walk(TOP.resolve("docs"))) {
             return Stream.concat(
                             Stream.of(TOP.resolve("README.md")),
                             files.filter(file -> file.toString().endsWith(".md")))

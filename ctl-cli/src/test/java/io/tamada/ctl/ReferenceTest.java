@@ -18,8 +18,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// `docs/tamadactl.md` is printed from the commands. Run with `-Dscenarios.rewrite` to write it
-/// anew, and read the difference.
+/// `docs/reference/tamadactl.md` is printed from the commands. Run with `-Dscenarios.rewrite` to
+/// write it anew, and read the difference.
 class ReferenceTest {
 
     private static final String INTRODUCTION =
@@ -90,11 +90,11 @@ class ReferenceTest {
 
     private static Path document() {
         Path here = Path.of("").toAbsolutePath();
-        while (here != null && !Files.isDirectory(here.resolve("docs/decisions"))) {
+        while (here != null && !Files.isDirectory(here.resolve("docs/internals/decisions"))) {
             here = here.getParent();
         }
         return Objects.requireNonNull(here, "no folder with docs/ above")
-                .resolve("docs/tamadactl.md");
+                .resolve("docs/reference/tamadactl.md");
     }
 
     private String page() {

@@ -9,13 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// `docs/configuration.md` is printed from the catalogue of settings, with all stores that there
-/// are. Run with `-Dscenarios.rewrite` to write it anew, and read the difference.
+/// `docs/reference/configuration.md` is printed from the catalogue of settings, with all stores
+/// that there are. Run with `-Dscenarios.rewrite` to write it anew, and read the difference.
 class ConfigurationReferenceTest {
 
     @Test
     void theDocumentListsEverySetting() throws IOException {
-        Path document = SourceTree.TOP.resolve("docs/configuration.md");
+        Path document = SourceTree.TOP.resolve("docs/reference/configuration.md");
         String wanted =
                 ConfigurationReference.markdown(
                         DcsProviders.visibleTo(ConfigurationReference.class.getClassLoader()));

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class PagesTest {
 
     /// Their commands come from the programs' own help.
-    private static final Set<String> GENERATED = Set.of("tamadactl.md", "rest.md");
+    private static final Set<String> GENERATED =
+            Set.of("reference/tamadactl.md", "reference/rest.md");
 
     private static final Set<String> COMMANDS = Set.of("sh", "sql");
 
@@ -42,9 +43,10 @@ class PagesTest {
                         .map(name -> name.replaceFirst("^.*/(\\w+)\\.java$", "$1"))
                         .collect(Collectors.toSet());
         List<String> silent = new ArrayList<>();
-        try (Stream<Path> pages = Files.list(Page.FOLDER)) {
-            for (Path file : pages.filter(Files::isRegularFile).sorted().toList()) {
-                Page page = new Page(String.valueOf(file.getFileName()));
+        try (Stream<Path> pages = Files.walk(Page.FOLDER)) {
+            for (Path file :
+                    pages.filter(path -> path.toString().endsWith(".md")).sorted().toList()) {
+                Page page = new Page(Page.FOLDER.relativize(file).toString());
                 if (!GENERATED.contains(page.name())) {
                     page.blocks().stream()
                             .filter(PagesTest::hasCommands)
@@ -54,6 +56,19 @@ class PagesTest {
             }
         }
         assertThat(silent).isEmpty();
+    }
+
+    /// A reader cannot look these up. The comments above the blocks are not shown.
+    @Test
+    void theGuidesNameNoTestClass() throws IOException {
+        Pattern name = Pattern.compile("`[A-Z]\\w+Test`");
+        try (Stream<Path> pages = Files.list(Page.FOLDER)) {
+            assertThat(pages.filter(Files::isRegularFile))
+                    .allSatisfy(page ->
+                            assertThat(SourceTree.text(page))
+                                    .as("%s", page)
+                                    .doesNotContainPattern(name));
+        }
     }
 
     private static boolean hasCommands(Page.Block block) {

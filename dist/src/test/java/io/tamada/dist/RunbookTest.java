@@ -9,17 +9,18 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// `docs/runbook.md` has an entry for every alarm and every Prometheus alert, and no others.
+/// The manual has an entry for every alarm and every Prometheus alert, and no others.
 ///
 /// An entry names its alarm codes in a line such as ``Alarm: `storage_fault` ``.
 class RunbookTest {
 
-    private final String runbook = SourceTree.text(Page.FOLDER.resolve("runbook.md"));
+    private final String runbook = SourceTree.text(Page.FOLDER.resolve("troubleshooting.md"));
+    private final String monitoring = SourceTree.text(Page.FOLDER.resolve("monitoring.md"));
 
     @Test
     void everyAlertHasAnEntry() {
         Path alerts = Path.of("src/main/dist/integrations/prometheus/alerts.yml");
-        String section = runbook.substring(runbook.indexOf("\n## Prometheus alerts\n"));
+        String section = monitoring.substring(monitoring.indexOf("\n## Prometheus alerts\n"));
 
         assertThat(find("(?m)^### (.+)$", section))
                 .isNotEmpty()
@@ -40,7 +41,7 @@ class RunbookTest {
                             SourceTree.text(file)));
         }
         Set<String> documented = new TreeSet<>();
-        for (String entry : find("(?m)^### .+\n\nAlarm: (.+)$", runbook)) {
+        for (String entry : find("(?m)^#+ .+\n\nAlarm: (.+)$", runbook)) {
             documented.addAll(find("`(\\w+)`", entry));
         }
         assertThat(documented)

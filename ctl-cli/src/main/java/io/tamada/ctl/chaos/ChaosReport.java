@@ -21,7 +21,7 @@ public record ChaosReport(List<ChaosRun.Result> results, Duration overlap, boole
                 : Verdict.problem(
                         "one primary",
                         "split-brain: two servers accepted writes at once for " + seconds(overlap),
-                        "check that the lease guard is enabled; see docs/fencing.md");
+                        "check that the lease guard is enabled; see docs/failover.md");
     }
 
     private Verdict durability() {

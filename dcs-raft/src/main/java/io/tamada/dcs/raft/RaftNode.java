@@ -234,7 +234,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         LOG.log(
                 System.Logger.Level.ERROR,
                 what
-                        + "this node will copy the data from the other nodes once they have a majority without it; if they can no longer form a majority, the DCS must be recreated, see docs/disaster-recovery.md");
+                        + "this node will copy the data from the other nodes once they have a majority without it; if they can no longer form a majority, the DCS must be recreated, see docs/recovery.md");
     }
 
     /// Returns the alarm of a node that has waited for its group's data for some time, or else
@@ -253,7 +253,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                                                 + directory
                                                 + " cannot be used: "
                                                 + damage),
-                        "start the other voters; only if their data is gone for good, recreate the DCS as docs/disaster-recovery.md describes"));
+                        "start the other voters; only if their data is gone for good, recreate the DCS as docs/recovery.md describes"));
     }
 
     /// Whether the node's data is unreadable, so that it must copy the group's data before it

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Follows `docs/backups.md` with the real programs, and restores after changes of the leader.
+/// Follows `docs/recovery.md` with the real programs, and restores after changes of the leader.
 @Tag("integration")
 @Tag("full")
 class BackupsTest {
 
-    private static final String PAGE = "backups.md";
+    private static final String PAGE = "recovery.md";
     private static final String ARCHIVE = "Archive with pgBackRest";
     private static final String STREAM = "Stream to Barman";
     private static final String INSERT = "INSERT INTO orders VALUES (1)";
@@ -135,7 +135,7 @@ class BackupsTest {
         Member first = earlier.members().getFirst();
         install(first);
         first.edit(
-                pgBackRest("Point-in-time recovery", first)
+                pgBackRest("Restore the whole cluster", first)
                         .where("2026-01-31 12:00:00+00", target)
                         .settings(first));
         earlier.start();

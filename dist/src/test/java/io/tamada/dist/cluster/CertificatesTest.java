@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster whose REST interface, PostgreSQL and store speak TLS, as docs/security.md has it, gets
-/// certificates of another authority, as docs/operations.md has it.
+/// certificates of another authority, as that page has it too.
 @Tag("integration")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Tag("full")
@@ -75,7 +75,7 @@ class CertificatesTest {
     void anotherAuthorityTakesOverAndNobodyNotices() throws Exception {
         Member[] all = cluster.members().toArray(Member[]::new);
         List<String> started = cluster.startTimes();
-        Procedure renewal = new Procedure("operations.md", "Renew certificates");
+        Procedure renewal = new Procedure("security.md", "Renew certificates");
 
         renewal.run("cat /etc/tamada/next/ca.crt >>/etc/tamada/ca.crt", all);
         renewal.run("tamadactl reload demo --force", all[0]);

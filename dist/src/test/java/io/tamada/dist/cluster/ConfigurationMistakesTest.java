@@ -274,7 +274,7 @@ class ConfigurationMistakesTest {
     void theManualsExampleAndTheClient() throws Exception {
         Member host = cluster.members().getFirst();
         ConfigDocument first = client.config();
-        Procedure manual = new Procedure("configuration-changes.md", "Check, change and undo");
+        Procedure manual = new Procedure("operations.md", "Check, change and undo");
         assertThat(manual.runNext("--check", host))
                 .contains(
                         "max_connections: 50 -> 300",
@@ -315,7 +315,7 @@ class ConfigurationMistakesTest {
     @Tag("full")
     void passwordsAreRotatedWithoutAnOutage() throws Exception {
         Member leader = cluster.awaitPrimary();
-        Procedure manual = new Procedure("security.md", "Rotate the passwords");
+        Procedure manual = new Procedure("security.md", "Rotate PostgreSQL's passwords");
         AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
         try (writes) {
             writes.awaitMore(3);

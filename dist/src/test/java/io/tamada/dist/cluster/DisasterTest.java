@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a cluster can't mend by itself, mended as docs/disaster-recovery.md says.
+/// What a cluster can't mend by itself, mended as docs/recovery.md says.
 @Tag("integration")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("full")
@@ -70,7 +70,7 @@ class DisasterTest {
         Files.delete(member.data().resolve("global/pg_control"));
 
         Procedure way =
-                new Procedure("disaster-recovery.md", "One member lost its data")
+                new Procedure("recovery.md", "One member lost its data")
                         .where("node3", member.name());
         way.runNext("start", member);
         Eventually.await("the alarm", PATIENCE, () -> cluster.ctl("list").contains("reinit"));
@@ -93,7 +93,7 @@ class DisasterTest {
                 () -> former.query("SELECT pg_is_in_recovery()").equals("t"));
 
         Procedure way =
-                new Procedure("disaster-recovery.md", "The DCS is down and writes must resume")
+                new Procedure("recovery.md", "The DCS is down and writes must resume")
                         .where("/usr/lib/postgresql/17/bin", Programs.postgres());
         for (String step : List.of("stop", "start", "promote", "ALTER SYSTEM")) {
             way.runNext(step, former);
@@ -128,8 +128,7 @@ class DisasterTest {
 
         Verdicts.await(left, State.UNAVAILABLE, "dcs_unreachable");
 
-        Procedure way =
-                new Procedure("disaster-recovery.md", "The Raft majority is permanently lost");
+        Procedure way = new Procedure("recovery.md", "The Raft majority is permanently lost");
         way.run("systemctl stop tamada", left);
         way.run("rm -r /var/lib/tamada/store", left);
         way.ends();
@@ -165,7 +164,7 @@ class DisasterTest {
         Member[] all = primaryFirst(cluster);
         cluster.members().forEach(Member::killHost);
 
-        Procedure way = new Procedure("disaster-recovery.md", "The DCS lost its data");
+        Procedure way = new Procedure("recovery.md", "The DCS lost its data");
         way.runNext("stop", all);
         way.runNext("rm", all);
         way.runNext("start", former);
@@ -207,7 +206,7 @@ class DisasterTest {
 
         Verdicts.awaitRecovery(cluster);
         assertThat(count(cluster.awaitPrimary())).isEqualTo("2");
-        Procedure way = new Procedure("disaster-recovery.md", "The DCS was restored from a backup");
+        Procedure way = new Procedure("recovery.md", "The DCS was restored from a backup");
         assertThat(way.runNext("show-config", stale)).contains("12345");
         way.ends();
     }
@@ -222,7 +221,7 @@ class DisasterTest {
         Member[] leaderLast = List.of(primaryFirst(cluster)).reversed().toArray(Member[]::new);
         String time = backUpAndDeleteTheRows(first);
 
-        Procedure restore = new Procedure("disaster-recovery.md", "All data is lost");
+        Procedure restore = new Procedure("recovery.md", "Restore the whole cluster");
         restore.runNext("stop", leaderLast);
         restore.passOver("tamadactl remove demo");
         restore.runNext("rm", leaderLast);
@@ -387,7 +386,7 @@ class DisasterTest {
 
     private static void restoreTo(String time, Member member) throws IOException {
         member.edit(
-                new Procedure("integrations.md", "Bootstrap from a backup")
+                new Procedure("recovery.md", "Restore the whole cluster")
                         .where("2026-01-31 12:00:00+00", time)
                         .settings(member));
     }
@@ -397,7 +396,7 @@ class DisasterTest {
         Member other = cluster.standbys().getFirst();
         String time = backUpAndDeleteTheRows(first);
 
-        Procedure restore = new Procedure("disaster-recovery.md", "All data is lost");
+        Procedure restore = new Procedure("recovery.md", "Restore the whole cluster");
         restore.run("systemctl stop tamada", other, first);
         restore.answering("demo\nYes I am aware\n").run("tamadactl remove demo", first);
         restore.passOver("rm -r /var/lib/tamada/store");

@@ -28,12 +28,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A primary and its standby, which have run by themselves so far, become a cluster as
-/// docs/existing-server.md says, and a new member joins them.
+/// docs/migration.md says, and a new member joins them.
 @Tag("integration")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class ExistingServerTest {
 
-    private static final String PAGE = "existing-server.md";
+    private static final String PAGE = "migration.md";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private Path folder;
@@ -97,8 +97,7 @@ class ExistingServerTest {
         for (Account account : Account.values()) {
             String role = account.user() + (account == Account.REPLICATION ? " REPLICATION" : "");
             roles.where(
-                    role + " PASSWORD 'change-me'",
-                    role + " PASSWORD '" + account.password() + "'");
+                    role + " PASSWORD '#FIXME'", role + " PASSWORD '" + account.password() + "'");
         }
         roles.statements(primary);
         generateConfiguration(primary);

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `examples/jdbc-pool` on Java 17, with exactly the jars that Maven resolves for it, through
-/// three changes of the primary. It prints the figures for the table in `docs/jdbc.md`.
+/// three changes of the primary. It prints the figures for the table in `docs/benchmarks.md`.
 @Tag("integration")
 @Tag("full")
 @Timeout(900)

@@ -80,8 +80,11 @@ class OperationsTest {
                 () ->
                         cluster.view().stream()
                                 .allMatch(member -> member.at("pending_restart").value() != null));
-        change.answering("\ny\n\n").run("tamadactl restart demo --pending", node(1));
+        change.answering("y\n").run("tamadactl restart demo --rolling", node(1));
         change.ends();
+        cluster.awaitHealthy();
+        assertThat(cluster.awaitPrimary()).isNotSameAs(node(3));
+        cluster.switchOver(cluster.awaitPrimary(), node(3));
         cluster.awaitHealthy();
         for (Member member : cluster.members()) {
             assertThat(member.query("SHOW max_connections")).isEqualTo("300");

@@ -90,7 +90,7 @@ class StandbyClusterTest {
                 one(east));
         connection.ends();
         Process client =
-                new Procedure("testing.md", "Testing your cluster")
+                new Procedure("getting-started.md", "6. Run failover drills")
                         .where("10.0.0.1,10.0.0.2,10.0.0.3", hosts(east))
                         .script(one(east));
         try {
@@ -139,7 +139,7 @@ class StandbyClusterTest {
 
     /// @param followed the place that the other one is told to follow, if any is
     private Procedure procedure(String heading, Cluster followed) throws IOException {
-        return new Procedure("standby-cluster.md", heading)
+        return new Procedure("replication.md", heading)
                 .where("10.0.0.1,10.0.0.2,10.0.0.3", hosts(east))
                 .where("10.1.0.1,10.1.0.2,10.1.0.3", hosts(west))
                 .where("5432", one(followed).postgresPort())

@@ -90,7 +90,7 @@ class StoreOutageTest {
         Verdicts.await(left, State.UNAVAILABLE, "no_leader", "no_failover_candidate");
 
         Procedure way =
-                new Procedure("failsafe.md", "Recover from the loss of a majority")
+                new Procedure("troubleshooting.md", "Recover from the loss of a majority")
                         .where("MEMBER", left.name());
         way.run("tamadactl edit-config --set failsafe_mode=off --force", left);
         way.run("tamadactl failover --candidate MEMBER --force", left);

@@ -95,7 +95,7 @@ class WatchdogTest {
         Member watched = cluster.standbys().getFirst();
         String device = folder.resolve("watchdog").toString();
         watched.edit(
-                new Page("fencing.md")
+                new Page("failover.md")
                         .settings("Set up the watchdog")
                         .replace("/dev/watchdog", device));
         watched.stop();

@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The branches of the policy. Each rule has the same ID in the log, metrics, the journal and
-/// `docs/decision-table.md`.
+/// `docs/reference/decision-table.md`.
 ///
 /// Each rule has a message for operators, in which `%s` is a placeholder for details. Messages that
 /// match Patroni's must not change, because users alert on them.

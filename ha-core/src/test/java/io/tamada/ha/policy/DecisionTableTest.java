@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// `docs/decision-table.md` is printed from the rules. Run with `-Dscenarios.rewrite` to write it
-/// anew, and read the difference.
+/// `docs/reference/decision-table.md` is printed from the rules. Run with `-Dscenarios.rewrite` to
+/// write it anew, and read the difference.
 class DecisionTableTest {
 
     private static final String INTRODUCTION =
@@ -49,11 +49,11 @@ class DecisionTableTest {
     /// Tests run in the module's folder, or in the project's.
     private static Path document() {
         Path here = Path.of("").toAbsolutePath();
-        while (here != null && !Files.isDirectory(here.resolve("docs/decisions"))) {
+        while (here != null && !Files.isDirectory(here.resolve("docs/internals/decisions"))) {
             here = here.getParent();
         }
         return Objects.requireNonNull(here, "no folder with docs/ above")
-                .resolve("docs/decision-table.md");
+                .resolve("docs/reference/decision-table.md");
     }
 
     private static String printed() {

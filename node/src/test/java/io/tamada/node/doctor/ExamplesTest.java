@@ -11,10 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,7 +21,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ExamplesTest {
 
     private static final Path TOP = Path.of("..").toAbsolutePath().normalize();
-    private static final Pattern YAML = Pattern.compile("(?s)```yaml\n(.*?)```");
 
     @TempDir private Path folder;
 
@@ -55,12 +51,5 @@ class ExamplesTest {
                         false,
                         null);
         assertThat(new AccessCheck().examine(patient)).isEmpty();
-    }
-
-    @Test
-    void soDoThoseOfTheReadme() throws IOException {
-        Matcher yaml = YAML.matcher(Files.readString(TOP.resolve("README.md")));
-        assertThat(yaml.find()).isTrue();
-        serversLetInWhoHasToGetIn(Files.writeString(folder.resolve("node.yml"), yaml.group(1)));
     }
 }

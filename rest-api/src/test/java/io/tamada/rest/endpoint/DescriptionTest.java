@@ -13,6 +13,7 @@ import io.tamada.rest.auth.Authorization.Guard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,7 +46,7 @@ class DescriptionTest {
             | Health checks | None. With `restapi.authenticate_reads: true`, an unauthenticated client gets the status code without a body |
 
             A protected request from a browser page is rejected with 403 unless the page is the member's own console or its origin
-            is in `restapi.trusted_origins` (see [Security](security.md#pages-in-a-browser)). After 100 failed authentication
+            is in `restapi.trusted_origins` (see [Security](../security.md#pages-in-a-browser)). After 100 failed authentication
             attempts, a client address is limited to two attempts per second; further attempts get 429.
 
             ## Asynchronous commands
@@ -104,37 +105,68 @@ class DescriptionTest {
 
     private static Path document() {
         Path here = Path.of("").toAbsolutePath();
-        while (here != null && !Files.isDirectory(here.resolve("docs/decisions"))) {
+        while (here != null && !Files.isDirectory(here.resolve("docs/internals/decisions"))) {
             here = here.getParent();
         }
-        return Objects.requireNonNull(here, "no folder with docs/ above").resolve("docs/rest.md");
+        return Objects.requireNonNull(here, "no folder with docs/ above")
+                .resolve("docs/reference/rest.md");
     }
 
+    /// Routes that differ only in their path and summary share a section.
     private String page() {
+        Map<String, List<Routes.Described>> alike =
+                routes.described().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        route -> guard(route) + details(route.operation()),
+                                        LinkedHashMap::new,
+                                        Collectors.toList()));
         StringBuilder text = new StringBuilder(INTRODUCTION);
-        for (Routes.Described route : routes.described()) {
-            Operation operation = route.operation();
-            text.append("\n## `").append(route.method()).append(' ').append(route.path());
-            text.append(
-                    switch (route.guard()) {
-                        case OPEN -> "`\n\n";
-                        case READS_DETAILS -> "` (protected read)\n\n";
-                        case CHANGES_STATE, FAILSAFE -> "` (protected)\n\n";
-                    });
-            text.append(operation.summary()).append('\n');
-            if (operation.body() != null) {
-                text.append("\nBody: ").append(operation.body()).append('\n');
+        for (List<Routes.Described> some : alike.values()) {
+            Routes.Described first = some.getFirst();
+            text.append("\n## ")
+                    .append(name(first))
+                    .append(some.size() > 1 ? " and similar routes" : "");
+            text.append(guard(first)).append("\n\n");
+            if (some.size() == 1) {
+                text.append(first.operation().summary()).append('\n');
+            } else {
+                text.append("| Route | Purpose |\n|---|---|\n");
+                some.forEach(route ->
+                        text.append(
+                                "| %s | %s |\n"
+                                        .formatted(name(route), route.operation().summary())));
             }
-            if (!operation.parameters().isEmpty()) {
-                text.append("\n| Parameter | Meaning |\n|---|---|\n");
-                operation
-                        .parameters()
-                        .forEach(p ->
-                                text.append("| `%s` | %s |\n".formatted(p.name(), p.meaning())));
-            }
-            text.append("\n| Status | Meaning |\n|---|---|\n");
-            operation.answers().forEach((s, m) -> text.append("| %d | %s |\n".formatted(s, m)));
+            text.append(details(first.operation()));
         }
+        return text.toString();
+    }
+
+    private static String name(Routes.Described route) {
+        return "`" + route.method() + " " + route.path() + "`";
+    }
+
+    private static String guard(Routes.Described route) {
+        return switch (route.guard()) {
+            case OPEN -> "";
+            case READS_DETAILS -> " (protected read)";
+            case CHANGES_STATE, FAILSAFE -> " (protected)";
+        };
+    }
+
+    private static String details(Operation operation) {
+        StringBuilder text = new StringBuilder();
+        if (operation.body() != null) {
+            text.append("\nBody: ").append(operation.body()).append('\n');
+        }
+        if (!operation.parameters().isEmpty()) {
+            text.append("\n| Parameter | Meaning |\n|---|---|\n");
+            operation
+                    .parameters()
+                    .forEach(p -> text.append("| `%s` | %s |\n".formatted(p.name(), p.meaning())));
+        }
+        text.append("\n| Status | Meaning |\n|---|---|\n");
+        operation.answers().forEach((s, m) -> text.append("| %d | %s |\n".formatted(s, m)));
         return text.toString();
     }
 

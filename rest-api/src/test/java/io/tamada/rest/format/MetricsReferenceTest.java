@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Generates `docs/metrics.md` from the response itself. Run it with `-Dscenarios.rewrite` to
-/// update the page.
+/// Generates `docs/reference/metrics.md` from the response itself. Run it with
+/// `-Dscenarios.rewrite` to update the page.
 class MetricsReferenceTest {
 
     private static final String HEAD =
@@ -30,7 +30,7 @@ class MetricsReferenceTest {
             # Metrics
 
             Each member serves these at `GET /metrics`, in the Prometheus text format. Every sample has the labels `scope` and `name`. The metrics that
-            begin with `patroni_` are Patroni's. [Alerts and a dashboard](integrations.md) are shipped with the distribution.
+            begin with `patroni_` are Patroni's. [Alerts and a dashboard](../monitoring.md#prometheus-alerts) are shipped with the distribution.
 
             `MetricsReferenceTest` generates this page from the response.
 
@@ -58,7 +58,7 @@ class MetricsReferenceTest {
         assertThat(rows)
                 .hasSameSizeAs(response.lines().filter(line -> line.startsWith("# TYPE")).toList());
 
-        Path page = Path.of("../docs/metrics.md");
+        Path page = Path.of("../docs/reference/metrics.md");
         String wanted = HEAD + String.join("", rows);
         if (System.getProperty("scenarios.rewrite") != null) {
             Files.writeString(page, wanted);

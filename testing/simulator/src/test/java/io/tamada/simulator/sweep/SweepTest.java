@@ -107,8 +107,7 @@ class SweepTest {
         "examples/exhibitor.yml, EXTERNAL_DCS",
         "examples/kubernetes.yml, EXTERNAL_DCS",
         "examples/zookeeper.yml, EXTERNAL_DCS",
-        "kubernetes/base/tamada.yaml, KUBERNETES",
-        "../../../../README.md, THREE_MEMBERS"
+        "kubernetes/base/tamada.yaml, KUBERNETES"
     })
     void theLayoutsHaveTheSettingsOfTheShippedFiles(String file, Layout layout) throws IOException {
         String text = Files.readString(PROJECT.resolve("dist/src/main/dist").resolve(file));
@@ -123,8 +122,16 @@ class SweepTest {
 
     @Test
     void theManualListsEveryExemption() throws IOException {
-        String page = Files.readString(PROJECT.resolve("docs/planning.md"));
+        String page = Files.readString(PROJECT.resolve("docs/internals/invariants.md"));
         assertThat(Exemption.values())
                 .allSatisfy(exemption -> assertThat(page).contains("`" + exemption + "`"));
+        assertThat(
+                        Files.readString(PROJECT.resolve("docs/planning.md"))
+                                .lines()
+                                .dropWhile(line ->
+                                        !line.startsWith("| Situation when the host is lost"))
+                                .skip(2)
+                                .takeWhile(line -> line.startsWith("|")))
+                .hasSameSizeAs(Exemption.values());
     }
 }
