@@ -1,7 +1,6 @@
 package io.tamada.configuration;
 
 import io.tamada.configuration.launch.BackendJars;
-import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.model.ConfigDocument;
@@ -173,13 +172,13 @@ public final class LocalConfiguration {
                 .orElseThrow(() -> new IllegalStateException("no DCS configured"));
     }
 
-    /// Returns the [DcsProvider#listenSetting] of the DCS section.
+    /// Returns the `DcsProvider.listenSetting` of the DCS section.
     public Optional<String> storeListenSetting() {
         String section = storeSection();
         return providers.forSection(section).listenSetting(document().section(section));
     }
 
-    /// Returns the [DcsProvider#peers] of the DCS section.
+    /// Returns the `DcsProvider.peers` of the DCS section.
     public List<String> storePeers() {
         String section = storeSection();
         return providers.forSection(section).peers(document().section(section));
