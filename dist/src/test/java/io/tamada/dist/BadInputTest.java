@@ -262,8 +262,10 @@ class BadInputTest {
 
     @Test
     void aSecondMemberOfTheSameNameEnds() throws Exception {
-        program.startAgent(write("first.yml", yaml(0, "pg1")));
-        program.startAgent(write("third.yml", yaml(2, "pg3")));
+        // A new Raft group waits for every partner that it lists.
+        String late = "127.0.0.1:" + ports.get(5);
+        program.startAgent(write("first.yml", yaml(0, "pg1").replace(late + ", ", "")));
+        program.startAgent(write("third.yml", yaml(2, "pg3").replace(", " + late, "")));
         Eventually.await(
                 "both are members",
                 Duration.ofSeconds(60),
