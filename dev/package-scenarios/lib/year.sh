@@ -49,19 +49,19 @@ each() {
     done
 }
 
-# refuses_reload TEXT: with this line added to a member's file.
+# refuses_reload HOST TEXT: with this line added to the member's file.
 refuses_reload() {
-    local file=$work/host1/etc/tamada/node.yml before
+    local file=$work/host$1/etc/tamada/node.yml before
     before=$(<"$file")
-    echo "$1" >>"$file"
-    ! on 1 systemctl reload tamada 2>/dev/null || fail "the reload succeeded with $1"
+    echo "$2" >>"$file"
+    ! on "$1" systemctl reload tamada 2>/dev/null || fail "the reload succeeded with $2"
     echo "$before" >"$file"
-    on 1 systemctl reload tamada
+    on "$1" systemctl reload tamada
 }
 
 make_mistakes() {
-    refuses_reload 'tags: [unclosed'
-    refuses_reload "$(block failover 'Set up the watchdog' 2)"
+    refuses_reload 1 'tags: [unclosed'
+    refuses_reload "$(primary)" "$(block failover 'Set up the watchdog' 2)"
     on 1 journalctl -u tamada -p warning >"$work/warnings"
     grep -q 'was not reloaded' "$work/warnings" || fail "the journal does not file errors as such"
     ! grep 'no action' "$work/warnings" || fail "the journal files routine lines as warnings"

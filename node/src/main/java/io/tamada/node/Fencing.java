@@ -1,7 +1,10 @@
 package io.tamada.node;
 
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.time.TimeSource;
@@ -9,6 +12,7 @@ import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.pg.guard.MachineWatchdog;
 import io.tamada.pg.guard.WatchdogSettings;
+import java.io.IOException;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +47,20 @@ final class Fencing {
     /// Returns why this configuration would keep the member from leading; null if it would not.
     @Nullable String obstacle(LocalConfiguration local, ClusterSettings cluster) {
         return watchdog.obstacle(watchdogSettings(local), cluster.timings().ttl());
+    }
+
+    /// Refuses a configuration that could leave nobody able to lead. While another member leads,
+    /// this one may become unable to, and reports that.
+    void checkReload(LocalConfiguration local, HaStatus status) throws IOException {
+        ClusterView view = status.view();
+        MemberName leader = view == null ? null : view.leaderName();
+        if (leader != null && !leader.equals(status.member().name())) {
+            return;
+        }
+        String obstacle = obstacle(local, status.settings());
+        if (obstacle != null) {
+            throw new IOException("watchdog: " + obstacle + "; set up the device first");
+        }
     }
 
     /// Applies the watchdog settings of a reloaded configuration.

@@ -167,11 +167,7 @@ final class NodeWiring {
                         .build();
         Reloaded everywhere =
                 next -> {
-                    String obstacle = fencing.obstacle(next, agent.status().settings());
-                    if (obstacle != null) {
-                        throw new IOException(
-                                "watchdog: " + obstacle + "; set up the device first");
-                    }
+                    fencing.checkReload(next, agent.status());
                     host.configure(next);
                     if (journal != null) {
                         journal.redact(new Redactor(next.secrets()));
