@@ -145,7 +145,7 @@ class LogicalSlotCopyTest extends ServerFixture {
             }
             standby.succeed(new PostgresTask.CopyLogicalSlots(leader.upstream(), names));
             // The standby replays this lock, which holds up every step in that database.
-            Sql.execute(shop, "BEGIN; DROP VIEW pg_catalog.pg_replication_slots");
+            Sql.execute(shop, "BEGIN; DROP VIEW pg_catalog.pg_replication_slots CASCADE");
             leader.sql("CREATE TABLE public.flushes_the_lock ()");
             Lsn now = Lsn.parse(leader.sql("SELECT pg_current_wal_flush_lsn()"));
             standby.await("replay", _ -> !standby.standby().replayed().isBefore(now));
