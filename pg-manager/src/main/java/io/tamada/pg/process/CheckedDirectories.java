@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class CheckedDirectories {
 
     /// @param pinned whether any other directory is a change. Otherwise a script may create it
-    ///   anew.
+    ///   again.
     private record Seen(@Nullable FileId id, Mounts.Mount mount, boolean link, boolean pinned) {}
 
     private final Map<Path, Seen> seen = new HashMap<>();
