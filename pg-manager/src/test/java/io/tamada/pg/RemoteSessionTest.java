@@ -2,11 +2,16 @@ package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.LibpqSession;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.sql.DriverSession;
 import io.tamada.pg.sql.RemoteSession;
@@ -15,13 +20,19 @@ import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.WalStream;
 import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.storage.WalSegment;
+import io.tamada.testkit.Eventually;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,7 +50,72 @@ class RemoteSessionTest extends ServerFixture {
                                 ? SourceCheck.replication(instance, address)
                                 : SourceCheck.target(instance, address))
                         .withTimeout(TestServer.PATIENCE);
+        return open(instance, target, libpq);
+    }
+
+    private static RemoteSession open(PostgresInstance instance, Sql.Target target, boolean libpq)
+            throws SQLException {
         return libpq ? LibpqSession.open(instance, target) : new DriverSession(Sql.open(target));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aServerThatAdmitsNobodyHasNotRefusedTheLogin(boolean libpq) throws Exception {
+        TestServer server = server("one");
+        server.bootstrap();
+        PostgresInstance instance = server.site();
+        Sql.Target target = SourceCheck.target(instance, instance.localAddress(false));
+        OsProcess postmaster = Objects.requireNonNull(OsProcess.of(server.postmasterPid()));
+
+        // A smart shutdown waits for this session.
+        try (Connection _ = Sql.open(target)) {
+            postmaster.signal(Signal.TERM);
+            Eventually.await(
+                    "it shuts down", () -> Sql.isStarting(failure(instance, target, false)));
+            assertThat(Sql.isStarting(failure(instance, target, libpq))).isTrue();
+        }
+        postmaster.signal(Signal.INT);
+        Eventually.await("it has stopped", () -> server.postmasterPid() == 0);
+        assertThat(Sql.isUnanswered(failure(instance, target, libpq))).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWrongPasswordIsRefusedAndSentOnce(boolean libpq) throws Exception {
+        TestServer server = server("one");
+        server.bootstrap();
+        server.sql("ALTER ROLE rewinder PASSWORD 'another'");
+        PostgresInstance instance = server.site();
+        Sql.Target target = SourceCheck.target(instance, instance.localAddress(false));
+
+        assertThat(Sql.isLoginRefused(failure(instance, target, libpq))).isTrue();
+        assertThat(Files.readAllLines(instance.serverLog()))
+                .filteredOn(line -> line.contains("password authentication failed"))
+                .hasSize(1);
+    }
+
+    /// LDAP and PAM reject a wrong password with the same SQLSTATE.
+    @Test
+    void aLoginThatTheServerRejectsForBothIsNotRepeatedSoon() {
+        TestServer server =
+                server(
+                        "one",
+                        Map.of(
+                                "pg_hba",
+                                List.of("host all rewinder all reject", "host all all all md5")));
+        server.bootstrap();
+        PostgresInstance instance = server.site();
+        Sql.Target target = SourceCheck.target(instance, instance.localAddress(false));
+
+        SQLException refusal =
+                assertThrows(SQLException.class, () -> RemoteLogin.open(instance, target).close());
+
+        assertThat(Logins.delayAfter(refusal, Duration.ZERO)).hasSeconds(30);
+    }
+
+    private static SQLException failure(
+            PostgresInstance instance, Sql.Target target, boolean libpq) {
+        return assertThrows(SQLException.class, () -> open(instance, target, libpq).close());
     }
 
     @ParameterizedTest

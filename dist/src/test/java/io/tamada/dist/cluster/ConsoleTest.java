@@ -97,13 +97,13 @@ class ConsoleTest {
         Eventually.await(
                 "the console shows the new leader",
                 PATIENCE,
-                () ->
-                        text(".leads .name").startsWith(host.name())
-                                && text("#summary")
-                                        .contains(
-                                                host.name()
-                                                        + " is the leader · 3 of 3 members healthy")
-                                && text("#lease-left").endsWith(" s"));
+                () -> {
+                    assertThat(text("#summary"))
+                            .as(text("#notices"))
+                            .contains(host.name() + " is the leader · 3 of 3 members healthy");
+                    return text(".leads .name").startsWith(host.name())
+                            && text("#lease-left").endsWith(" s");
+                });
         assertThat(focused()).as("where the keyboard is afterwards").isEqualTo("Switchover…");
         Eventually.await(
                 "the lease is shown as it runs",

@@ -50,8 +50,8 @@ public final class LibpqSession implements RemoteSession {
         this.login = login;
     }
 
-    /// Logs in once. libpq gives no SQLSTATE for a failed login, so each counts as
-    /// [refused][Sql#isLoginRefused] unless it has timed out.
+    /// Logs in once. libpq gives no SQLSTATE for a failed login, so it counts as
+    /// [refused][Sql#isLoginRefused] if the server is [available][Sql#requireAvailable].
     public static LibpqSession open(PostgresInstance instance, Sql.Target target)
             throws SQLException {
         LibpqSession session;
@@ -73,6 +73,9 @@ public final class LibpqSession implements RemoteSession {
             return session;
         } catch (SQLException e) {
             session.close();
+            if (Sql.isLoginRefused(e)) {
+                Sql.requireAvailable(target);
+            }
             throw e;
         }
     }

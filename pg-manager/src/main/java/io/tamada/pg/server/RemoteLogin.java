@@ -19,7 +19,20 @@ public final class RemoteLogin {
             if (failsForEveryClient(e, target) || instance.binaries.missing("psql") != null) {
                 throw e;
             }
+            return withLibpq(instance, target, e);
+        }
+    }
+
+    /// If the server rejects both, the driver has its SQLSTATE.
+    private static RemoteSession withLibpq(
+            PostgresInstance instance, Sql.Target target, SQLException ofDriver)
+            throws SQLException {
+        try {
             return LibpqSession.open(instance, target);
+        } catch (SQLException e) {
+            throw Sql.isLoginRefused(e) && Sql.isLoginRefused(ofDriver)
+                    ? new SQLException(e.getMessage(), ofDriver.getSQLState(), e)
+                    : e;
         }
     }
 

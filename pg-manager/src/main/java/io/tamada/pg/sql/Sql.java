@@ -104,7 +104,25 @@ public final class Sql {
     }
 
     public static Connection open(Target target) throws SQLException {
+        return open(target, new Properties());
+    }
+
+    /// Fails if the server admits nobody now: it does not respond, is starting or stopping, or is
+    /// full. No password is sent, so this cannot lock an account.
+    public static void requireAvailable(Target target) throws SQLException {
         Properties p = new Properties();
+        p.setProperty("requireAuth", "none");
+        try {
+            open(target, p).close();
+        } catch (SQLException e) {
+            if (isUnanswered(e) || isStarting(e) || isFull(e)) {
+                throw e;
+            }
+        }
+    }
+
+    private static Connection open(Target target, Properties p) throws SQLException {
+
         p.setProperty("user", target.role().usernameOrSystemUser());
         if (target.role().password() != null) {
             p.setProperty("password", target.role().password().reveal());
