@@ -1,5 +1,6 @@
 package io.tamada.dcs;
 
+import io.tamada.dcs.tls.DeferredContext;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
@@ -19,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /// An HTTP/1.1 client with deadlines, shared by the HTTP-based DCS backends, the REST peer client
@@ -73,10 +75,10 @@ public final class HttpLine implements AutoCloseable {
                         .followRedirects(HttpClient.Redirect.NEVER)
                         .proxy(HttpClient.Builder.NO_PROXY)
                         .connectTimeout(connecting)
-                        .executor(threads);
-        if (tls != null) {
-            builder.sslContext(tls);
-        }
+                        .executor(threads)
+                        .sslContext(tls != null ? tls : DeferredContext.of(SSLContext::getDefault))
+                        // Empty parameters keep the context's defaults, without loading it now.
+                        .sslParameters(new SSLParameters());
         this.client = builder.build();
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import io.tamada.dcs.tls.DeferredContext;
 import io.tamada.dcs.tls.RenewingFiles;
 import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.time.TimeSource;
@@ -33,11 +34,13 @@ final class ClientTls {
             files.add(cafile);
         }
         return TlsManagers.renewing(
-                new RenewingFiles<>(
-                        files,
-                        time,
-                        ServerTls.CHECK_INTERVAL,
-                        () -> TlsManagers.context(keys(settings), trust(settings))));
+                new RenewingFiles<>(files, time, ServerTls.CHECK_INTERVAL, () -> load(settings)));
+    }
+
+    private static SSLContext load(PeerSettings settings) throws IOException {
+        KeyManager keys = keys(settings);
+        TrustManager trust = trust(settings);
+        return DeferredContext.of(() -> TlsManagers.context(keys, trust));
     }
 
     private static @Nullable KeyManager keys(PeerSettings settings) throws IOException {

@@ -1,6 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
+import io.tamada.dcs.tls.DeferredContext;
 import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.Errors;
 import java.io.IOException;
@@ -23,7 +24,8 @@ final class Tls {
 
     static SSLContext context(RestAccess access) {
         try {
-            return TlsManagers.context(keys(access), trust(access));
+            KeyManager keys = keys(access);
+            return DeferredContext.of(() -> TlsManagers.context(keys, trust(access)));
         } catch (FileSystemException e) {
             throw problem("cannot read " + Errors.text(e), e);
         } catch (IOException e) {

@@ -1,7 +1,9 @@
 package io.tamada.dcs.tls;
 
 import java.security.KeyManagementException;
+import java.security.Provider;
 import java.security.SecureRandom;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLContextSpi;
@@ -13,7 +15,7 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Delegates every call to the context built from the latest files.
+/// Delegates every call to the current context, which is that of the latest files.
 ///
 /// The whole context is replaced, not only its key and trust managers. A session resumed from the
 /// old cache would bypass both, and keep the old certificate and CAs in effect.
@@ -21,18 +23,25 @@ final class RenewingContext extends SSLContext {
 
     /// @param identification the endpoint identification algorithm of its sockets; null for none
     RenewingContext(RenewingFiles<SSLContext> contexts, @Nullable String identification) {
+        this(contexts::get, contexts.get().getProvider(), identification);
+    }
+
+    RenewingContext(
+            Supplier<SSLContext> contexts,
+            @Nullable Provider provider,
+            @Nullable String identification) {
         super(
                 new Delegate(contexts, new RenewingSockets(contexts, identification)),
-                contexts.get().getProvider(),
+                provider,
                 "TLS");
     }
 
     private static final class Delegate extends SSLContextSpi {
 
-        private final RenewingFiles<SSLContext> contexts;
+        private final Supplier<SSLContext> contexts;
         private final SSLSocketFactory sockets;
 
-        Delegate(RenewingFiles<SSLContext> contexts, SSLSocketFactory sockets) {
+        Delegate(Supplier<SSLContext> contexts, SSLSocketFactory sockets) {
             this.contexts = contexts;
             this.sockets = sockets;
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -13,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// Creates each socket from the latest files, for clients that get the socket factory only once.
 final class RenewingSockets extends SSLSocketFactory {
 
-    private final RenewingFiles<SSLContext> contexts;
+    private final Supplier<SSLContext> contexts;
     private final @Nullable String identification;
 
     /// @param identification the endpoint identification algorithm; null for none
-    RenewingSockets(RenewingFiles<SSLContext> contexts, @Nullable String identification) {
+    RenewingSockets(Supplier<SSLContext> contexts, @Nullable String identification) {
         this.contexts = contexts;
         this.identification = identification;
     }
