@@ -16,6 +16,7 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.SystemId;
 import io.tamada.pg.login.ExpectedServer;
 import io.tamada.pg.login.Logins;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -98,6 +99,16 @@ final class PeerRehearsal {
         if (logins) {
             logIn(own, member, peer);
         }
+    }
+
+    /// Returns the time until a route is due, if nothing changes.
+    Duration untilDue() {
+        long now = routes.time().nanos();
+        return Duration.ofNanos(
+                trials.values().stream()
+                        .mapToLong(trial -> trial.nanosUntilDue(now))
+                        .min()
+                        .orElse(0));
     }
 
     private void need(Route route, boolean needed) {

@@ -3,6 +3,7 @@ package io.tamada.node.rehearsal;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
+import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -17,8 +18,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +44,10 @@ public final class Rehearsals implements AutoCloseable {
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("rehearsal").factory());
     private volatile Instant configuredAt;
 
+    /// Opens at the next event of this member, or its next reload.
+    private final AtomicReference<CountDownLatch> nextChange =
+            new AtomicReference<>(new CountDownLatch(1));
+
     /// @param postgresql gives the effective `postgresql` section
     public Rehearsals(
             HaNode node, MemberRelay relay, Function<ClusterSettings, ConfigDocument> postgresql) {
@@ -52,14 +60,30 @@ public final class Rehearsals implements AutoCloseable {
     public void start() {
         var _ =
                 threads.submit(() -> {
-                    while (true) {
-                        ClusterView view = node.status().view();
-                        if (view != null) {
-                            view.members().keySet().forEach(this::include);
+                    try (Subscription _ = node.listen(_ -> changed())) {
+                        while (true) {
+                            CountDownLatch change = nextChange.get();
+                            ClusterView view = node.status().view();
+                            if (view == null) {
+                                Thread.sleep(TICK.dividedBy(10));
+                            } else {
+                                view.members().keySet().forEach(this::include);
+                                pause(change, Trial.STATUS_INTERVAL);
+                            }
                         }
-                        Thread.sleep(view == null ? TICK.dividedBy(10) : TICK);
                     }
                 });
+    }
+
+    private void changed() {
+        nextChange.getAndSet(new CountDownLatch(1)).countDown();
+    }
+
+    /// Waits for a change, or until work is due. A tick follows, in which changes accumulate.
+    private static void pause(CountDownLatch change, Duration untilDue)
+            throws InterruptedException {
+        boolean _ = change.await(untilDue.minus(TICK).toNanos(), TimeUnit.NANOSECONDS);
+        Thread.sleep(TICK);
     }
 
     /// Each member has a thread, so that one that does not respond delays no other.
@@ -90,6 +114,7 @@ public final class Rehearsals implements AutoCloseable {
         Deadline calm = Deadline.after(node.time(), Duration.ZERO);
         PeerRehearsal.Own before = null;
         while (true) {
+            CountDownLatch change = nextChange.get();
             HaStatus status = node.status();
             ClusterView view = status.view();
             MemberStatus member = view == null ? null : view.member(name);
@@ -100,8 +125,9 @@ public final class Rehearsals implements AutoCloseable {
                 calm = Deadline.after(node.time(), AFTER_LEADER_CHANGE);
             }
             before = own(status, view, before);
-            rehearsal.run(before, member, calm.hasPassed());
-            Thread.sleep(TICK);
+            boolean logins = calm.hasPassed();
+            rehearsal.run(before, member, logins);
+            pause(change, logins ? rehearsal.untilDue() : TICK);
         }
     }
 
@@ -128,6 +154,7 @@ public final class Rehearsals implements AutoCloseable {
     /// Has this member, and the others, try every route again.
     public void reloaded() {
         configuredAt = node.time().wall();
+        changed();
     }
 
     /// Returns the fields for the status document.

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// Decides when one route to one member is tried, and which result is published.
 final class Trial {
     /// The status also shows whether the other member has changed.
-    private static final Duration STATUS_INTERVAL = Duration.ofSeconds(15);
+    static final Duration STATUS_INTERVAL = Duration.ofSeconds(15);
 
     private static final Duration INTERVAL = Duration.ofMinutes(5);
 
@@ -64,6 +64,11 @@ final class Trial {
         return now - dueNanos >= 0
                 || !current.hasSettingsOf(tried)
                 || (!current.equals(tried) && !isRefusedLogin(published));
+    }
+
+    /// Returns how long the result holds if nothing changes; negative if it is overdue.
+    synchronized long nanosUntilDue(long now) {
+        return dueNanos - now;
     }
 
     private boolean isRefusedLogin(Rehearsal outcome) {
