@@ -111,6 +111,9 @@ packed() { [ "$1" -nt "$(ls -t dist/target/tamada-*.tar.gz 2>/dev/null | head -n
 make_runtime() {
     "$JAVA_HOME/bin/jlink" --output "$1" --strip-debug --no-header-files --no-man-pages --compress zip-6 --add-modules \
         java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.httpserver,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.zipfs &&
+        # Java would search the class path for each security provider that the runtime lacks, and so load Bouncy Castle.
+        perl -ni -e 'next if /^security\.provider\.\d+=(XMLDSig|SunPCSC|JdkSASL|SunPKCS11)$/; s/^security\.provider\.\K\d+/++$number/e; print' \
+            "$1/conf/security/java.security" &&
         "$1/bin/java" -XX:+UseSerialGC -Xshare:dump -Xlog:disable -Xlog:all=error:stderr
 }
 

@@ -24,6 +24,8 @@ for host in "${members[@]}"; do
     on "$host" systemctl --quiet enable --now tamada
 done
 eventually has_standbys 2
+on 1 env TAMADA_JAVA_OPTS=-Xlog:class+load:file=/classes tamadactl -c /etc/tamada/node.yml show-config
+on 1 grep -q 'CtlMain source: shared' /classes || fail "tamadactl does not use the class cache of the package"
 on 1 tamadactl -c /etc/tamada/node.yml list
 on 1 grep -q '/opt/tamada/lib/tamada-.*\.aot' "/proc/$(on 1 systemctl show --value -p MainPID tamada)/maps" ||
     fail "the agent does not use the class cache of the package"

@@ -2,7 +2,8 @@
 
 # start_cache ARGUMENT...: sets `cache` to the class cache of tamadactl, which halves its startup time. If there is none, the
 # first `list` creates it by running the same command again in the background, without output. A cache is valid for one Tamada
-# release and Java version. It is stored in lib/, or in the user's cache directory if lib/ is not writable.
+# release and Java version. It is stored in lib/, or in the user's cache directory if lib/ is not writable. Until then the
+# package's cache is used, which has the classes for the embedded DCS and etcd.
 start_cache() {
     [ -z "$tamada_cache_output" ] && find_java java || return 0
     folder=$tamada_home/lib
@@ -11,6 +12,7 @@ start_cache() {
     ! fits "$cache" || return 0
     case ${TAMADA_JAVA_OPTS:-} in *AOT*) return 0 ;; esac
     ! lists_once "$@" || leave_cache "$@"
+    cache=$tamada_home/lib/tamadactl-$release.aot
 }
 
 # lists_once ARGUMENT...: whether the command is `list` without a watch option. No other command may run twice, and "list" can

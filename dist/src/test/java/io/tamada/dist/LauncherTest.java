@@ -183,6 +183,16 @@ class LauncherTest {
                 .anyMatch(line -> line.contains("-XX:AOTCacheOutput="));
     }
 
+    @Test
+    void theFirstListUsesTheCacheOfThePackage() throws Exception {
+        Path cache = library("tamadactl-2.0.aot", LATER);
+        assertThat(startsOf("list"))
+                .filteredOn(line -> !line.contains("-XX:AOTCacheOutput="))
+                .singleElement()
+                .asString()
+                .contains("-XX:AOTCache=" + cache);
+    }
+
     /// What changes something would be done twice; what goes on would do so unseen.
     @ParameterizedTest
     @ValueSource(
