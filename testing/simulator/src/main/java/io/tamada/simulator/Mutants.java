@@ -87,6 +87,9 @@ public final class Mutants {
                             "voter-leaves-failsafe",
                             "it needs a successor that never returns; SweepTest catches it"),
                     Map.entry(
+                            "quorum-too-small",
+                            "it needs a lagging voter that alone survives; RelaxedRulesTest catches it"),
+                    Map.entry(
                             "obstacles-unseen",
                             "it needs a standby without its watchdog; RelaxedRulesTest catches it"));
 
@@ -318,11 +321,22 @@ public final class Mutants {
                                 ordered(d) instanceof SetSynchronousStandbys
                                         ? setNames(o, d, "")
                                         : d),
-                PolicyMutant.deciding(
+                new PolicyMutant(
                         "quorum-too-small",
                         "/sync is written with a quorum that is too small by one",
+                        // The leader would otherwise read the mistake back, and undo it.
+                        o ->
+                                o.postgres() instanceof LocalPostgres.Primary
+                                        ? Lies.sync(
+                                                o,
+                                                s ->
+                                                        s.standbys().size() > 1
+                                                                ? withQuorum(s, s.quorum() + 1)
+                                                                : s)
+                                        : o,
                         (o, d) ->
-                                written(d) instanceof DcsEntry.Sync(SyncState s) && s.quorum() > 0
+                                written(d) instanceof DcsEntry.Sync(SyncState s)
+                                                && s.standbys().size() > 1
                                         ? writeSync(o, d, withQuorum(s, s.quorum() - 1))
                                         : d),
                 PolicyMutant.seeing(

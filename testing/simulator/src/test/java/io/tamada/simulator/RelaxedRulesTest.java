@@ -85,6 +85,32 @@ class RelaxedRulesTest {
                 .contains("OneWritablePrimary");
     }
 
+    /// `b` confirms commits that `c` lacks, and is lost together with the primary.
+    private static Scenario onlyALaggingVoterRemains(Variant variant) {
+        Scenario s =
+                Scenario.of(
+                        variant,
+                        Scenario.setup(
+                                MEMBERS, Map.of("synchronous_mode", "quorum"), Map.of(), true));
+        assertThat(s.dcs().sync().value().standbys()).hasSize(2);
+        // Its agent would remove `c` from /sync.
+        s.happens(new Fault.FreezeAgent("a"), new Fault.StopStreaming("c"));
+        s.pass(Duration.ofSeconds(3));
+        assertThat(s.data("c").position()).isLessThan(s.data("b").position());
+        s.happens(new Fault.PowerOff("a"), new Fault.PowerOff("b"));
+        s.passTtls(3);
+        return s;
+    }
+
+    @Test
+    void aVoterThatMayLackCommitsIsNotPromotedAlone() {
+        Scenario s = onlyALaggingVoterRemains(Variant.PRODUCTION);
+        assertThat(s.decisions("c", Rule.PROMOTE)).isEmpty();
+        assertThat(s.broken()).isEmpty();
+        assertThat(onlyALaggingVoterRemains(Mutants.named("quorum-too-small")).broken())
+                .contains("NoConfirmedCommitLost");
+    }
+
     private static boolean isListed(Scenario s, String member) {
         return s.dcs().failsafe().value().includes(MemberName.of(member));
     }
