@@ -156,6 +156,8 @@ class RestServerTest {
         "/replica?min_lsn=0/C9, 503, 0/C8",
         "/replica?fresh, 200, 0/C8",
         "/primary?fresh, 503, 0/C8",
+        "/patroni, 200, 0/C8",
+        "/patroni?cached=true, 200, 0/64",
     })
     void whoeverReadsHisOwnWritesIsToldOfNow(String path, int status, String position)
             throws IOException {

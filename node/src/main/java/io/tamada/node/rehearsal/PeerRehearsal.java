@@ -82,7 +82,7 @@ final class PeerRehearsal {
                                 member.state(),
                                 member.role(),
                                 String.valueOf(member.replicationState()))),
-                () -> status(peer));
+                () -> status(peer, true));
         if (report.problem() != null) {
             return;
         }
@@ -119,8 +119,8 @@ final class PeerRehearsal {
         }
     }
 
-    private Rehearsal status(Peer peer) throws InterruptedException {
-        PeerRoutes.Status status = routes.status(peer);
+    private Rehearsal status(Peer peer, boolean cached) throws InterruptedException {
+        PeerRoutes.Status status = routes.status(peer, cached);
         report = status.report();
         accessVersion =
                 Objects.requireNonNullElse(
@@ -181,7 +181,7 @@ final class PeerRehearsal {
         }
         Rehearsal outcome = PeerRoutes.login(login, server);
         return !outcome.hasFailed()
-                        || (status(peer).equals(Rehearsal.OK)
+                        || (status(peer, false).equals(Rehearsal.OK)
                                 && server.equals(expected(own, member)))
                 ? outcome
                 : Rehearsal.PENDING;

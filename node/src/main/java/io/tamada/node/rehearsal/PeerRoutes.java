@@ -27,9 +27,12 @@ record PeerRoutes(MemberRelay relay, TimeSource time) {
     }
 
     /// The relay treats a response from anyone else as none.
-    Status status(Peer peer) throws InterruptedException {
+    ///
+    /// @param cached spares a standby the HA cycle, and its read of the DCS
+    Status status(Peer peer, boolean cached) throws InterruptedException {
+        String path = cached ? "/patroni?cached=true" : "/patroni";
         MemberRelay.Reply reply =
-                relay.forward(peer, "GET", "/patroni", null, Deadline.after(time, TIMEOUT));
+                relay.forward(peer, "GET", path, null, Deadline.after(time, TIMEOUT));
         if (reply instanceof MemberRelay.Reply.Answered(int code, _, String text) && code == 200) {
             MemberReport report = MemberReport.parse(text);
             String problem = report.problem();

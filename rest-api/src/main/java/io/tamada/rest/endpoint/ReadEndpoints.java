@@ -132,7 +132,9 @@ public final class ReadEndpoints {
     /// Patroni members expect that without asking for it.
     Response status(Request request) throws InterruptedException {
         HaStatus status = node.status();
-        if (request.isAsked(FRESH) || status.postgres() instanceof LocalPostgres.Standby) {
+        if (request.isAsked(FRESH)
+                || (status.postgres() instanceof LocalPostgres.Standby
+                        && !request.isAsked("cached"))) {
             Optional<HaStatus> current = probe();
             if (current.isEmpty() && status.postgres() instanceof LocalPostgres.Standby) {
                 var document = document(status, node.time().nanos());

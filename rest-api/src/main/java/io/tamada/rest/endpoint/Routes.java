@@ -125,7 +125,10 @@ public final class Routes implements AutoCloseable {
                 Operation.of("Returns the member's status. The status code is always 200.")
                         .query(
                                 "fresh",
-                                "Probes PostgreSQL first; a standby always does. Waits up to 1.5 s.")
+                                "Probes PostgreSQL first; a standby does by default. Waits up to 1.5 s.")
+                        .query(
+                                "cached",
+                                "A standby responds with the result of its last HA cycle too.")
                         .answers(
                                 200,
                                 "The status document; without `xlog` if a standby's current position is unknown."),
