@@ -12,7 +12,8 @@ start_cache() {
     ! fits "$cache" || return 0
     case ${TAMADA_JAVA_OPTS:-} in *AOT*) return 0 ;; esac
     ! lists_once "$@" || leave_cache "$@"
-    cache=$tamada_home/lib/tamadactl-$release.aot
+    # Another JVM would reject it with an error message.
+    [ "$java_home" != "$tamada_home/runtime" ] || cache=$tamada_home/lib/tamadactl-$release.aot
 }
 
 # lists_once ARGUMENT...: whether the command is `list` without a watch option. No other command may run twice, and "list" can
