@@ -1,7 +1,7 @@
 package io.tamada.dcs;
 
-import io.tamada.dcs.tls.DeferredContext;
 import io.tamada.dcs.tls.TlsFailures;
+import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import java.net.ConnectException;
@@ -76,7 +76,8 @@ public final class HttpLine implements AutoCloseable {
                         .proxy(HttpClient.Builder.NO_PROXY)
                         .connectTimeout(connecting)
                         .executor(threads)
-                        .sslContext(tls != null ? tls : DeferredContext.of(SSLContext::getDefault))
+                        .sslContext(
+                                tls != null ? tls : TlsManagers.deferred(SSLContext::getDefault))
                         // Empty parameters keep the context's defaults, without loading it now.
                         .sslParameters(new SSLParameters());
         this.client = builder.build();

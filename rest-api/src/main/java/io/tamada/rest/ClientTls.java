@@ -1,6 +1,5 @@
 package io.tamada.rest;
 
-import io.tamada.dcs.tls.DeferredContext;
 import io.tamada.dcs.tls.RenewingFiles;
 import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.time.TimeSource;
@@ -40,7 +39,7 @@ final class ClientTls {
     private static SSLContext load(PeerSettings settings) throws IOException {
         KeyManager keys = keys(settings);
         TrustManager trust = trust(settings);
-        return DeferredContext.of(() -> TlsManagers.context(keys, trust));
+        return TlsManagers.deferred(() -> TlsManagers.context(keys, trust));
     }
 
     private static @Nullable KeyManager keys(PeerSettings settings) throws IOException {

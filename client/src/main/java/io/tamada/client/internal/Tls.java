@@ -1,7 +1,6 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
-import io.tamada.dcs.tls.DeferredContext;
 import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.Errors;
 import java.io.IOException;
@@ -25,7 +24,7 @@ final class Tls {
     static SSLContext context(RestAccess access) {
         try {
             KeyManager keys = keys(access);
-            return DeferredContext.of(() -> TlsManagers.context(keys, trust(access)));
+            return TlsManagers.deferred(() -> TlsManagers.context(keys, trust(access)));
         } catch (FileSystemException e) {
             throw problem("cannot read " + Errors.text(e), e);
         } catch (IOException e) {

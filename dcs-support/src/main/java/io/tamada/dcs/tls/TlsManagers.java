@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
+import java.util.concurrent.Callable;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -117,6 +118,15 @@ public final class TlsManagers {
         } catch (GeneralSecurityException e) {
             throw new IOException("TLS is not available: " + Errors.text(e), e);
         }
+    }
+
+    /// Returns a context that is created at its first use. Loading TLS costs a new JVM more than a
+    /// whole request, and many clusters use plain HTTP.
+    ///
+    /// @param source should only combine managers that were loaded before, so that errors in their
+    ///   files are reported early
+    public static SSLContext deferred(Callable<SSLContext> source) {
+        return new RenewingContext(new DeferredContext(source), null, null);
     }
 
     /// Returns a context that creates each engine and socket from the latest usable files. A server
