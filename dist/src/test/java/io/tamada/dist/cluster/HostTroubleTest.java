@@ -108,7 +108,7 @@ class HostTroubleTest {
                         "/metrics",
                         "/history",
                         "/openapi.json")) {
-            assertThat(primary.rest().status(path)).as(path).isEqualTo(200);
+            assertThat(primary.rest().get(path).statusCode()).as(path).isEqualTo(200);
         }
         assertThat(primary.rest().post("/reload", Map.of()).statusCode()).isEqualTo(202);
         cluster.configure(Map.of("postgresql", Map.of("parameters", Map.of("work_mem", "5MB"))));
