@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,16 +65,33 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void pauseWaitsForAMemberWhoseCycleOutlastsLoopWait() {
+        bench.members.answer("PATCH /config", 200, "{}");
+        AtomicInteger seconds = new AtomicInteger();
+        bench.whileWaiting(
+                40,
+                () -> {
+                    boolean late = seconds.incrementAndGet() >= 15;
+                    String status = "{\"api_url\":\"API\",\"state\":\"running\",\"pause\":%s}";
+                    bench.key("members/pg0", status.formatted(true));
+                    bench.key("members/pg1", status.formatted(late));
+                });
+        assertThat(bench.run("pause --wait").out())
+                .endsWith("Success: cluster management is paused\n");
+        assertThat(seconds).hasValue(15);
+    }
+
+    @Test
     void pauseNamesThoseWhoDidNotNotice() {
         bench.members.answer("PATCH /config", 200, "{}");
         bench.whileWaiting(
-                20,
+                40,
                 () ->
                         bench.key(
                                 "members/pg1",
                                 "{\"api_url\":\"API\",\"state\":\"running\",\"xlog_location\":1}"));
         assertThat(bench.run("pause --wait").out())
-                .endsWith("pg1 members didn't recognized pause state after 10 seconds\n");
+                .endsWith("pg1 members didn't recognized pause state after 30 seconds\n");
     }
 
     @Test

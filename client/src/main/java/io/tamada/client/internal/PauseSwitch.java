@@ -81,8 +81,9 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         return on ? "pause" : "resume";
     }
 
-    /// Polls until every member has published the new state. A member whose key does not change at
-    /// all is considered down.
+    /// Polls until every member has published the new state or lost its key. A cycle can take
+    /// longer than `loop_wait`, but within `ttl` a member does one or the other. Where keys outlast
+    /// that, a member whose key has not changed at all is considered down.
     public OperationResult await(GroupView before) {
         access.progress()
                 .step(
@@ -93,8 +94,8 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                 .filter(m -> m.apiUrl() != null)
                 .forEach(m -> waitedFor.put(m.name(), m));
         List<String> behind = List.of();
-        long loopWait = before.settings().timings().loopWait().toSeconds();
-        for (long i = 0; i <= loopWait; i++) {
+        long ttl = before.settings().timings().ttl().toSeconds();
+        for (long i = 0; i <= ttl; i++) {
             GroupView now = access.dcs().read();
             waitedFor.keySet().removeIf(name -> now.view().member(name) == null);
             if (waitedFor.values().stream().allMatch(old -> hasNoticed(now, old))) {
@@ -107,7 +108,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                                             && !old.equals(now.view().member(old.name())))
                             .map(old -> old.name().value())
                             .toList();
-            if (i < loopWait && !access.sleeper().sleep(POLL)) {
+            if (i < ttl && !access.sleeper().sleep(POLL)) {
                 break;
             }
         }
@@ -117,7 +118,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         return new OperationResult(
                 Outcome.UNKNOWN,
                 "%s members didn't recognized %s state after %d seconds"
-                        .formatted(String.join(", ", behind), verb(), loopWait));
+                        .formatted(String.join(", ", behind), verb(), ttl));
     }
 
     private boolean hasNoticed(GroupView now, MemberStatus old) {
