@@ -10,9 +10,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import io.tamada.dcs.raft.log.SegmentLog;
-import io.tamada.dcs.raft.wire.Caller;
 import io.tamada.dcs.raft.wire.RaftNodeOptions;
-import io.tamada.dcs.raft.wire.VoteGate;
 
 /// Builds the consensus library's options: every write is durable before it is acknowledged, and
 /// resource use is minimal.
@@ -33,11 +31,9 @@ final class NodeOptionsFactory {
             Configuration members,
             StateMachine machine,
             LogStorage log,
-            Caller caller,
-            VoteGate gate,
+            RaftNodeOptions options,
             FixedThreadsExecutorGroup appenders) {
         RaftSettings.Timing timing = settings.timing();
-        RaftNodeOptions options = new RaftNodeOptions(caller, gate);
         options.setInitialConf(members);
         options.setFsm(machine);
         options.setLogUri(directory.log().toString());

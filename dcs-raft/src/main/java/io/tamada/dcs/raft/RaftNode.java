@@ -17,6 +17,7 @@ import io.tamada.dcs.raft.wire.Listener;
 import io.tamada.dcs.raft.wire.Messages;
 import io.tamada.dcs.raft.wire.Network;
 import io.tamada.dcs.raft.wire.Peers;
+import io.tamada.dcs.raft.wire.RaftNodeOptions;
 import io.tamada.dcs.raft.wire.RaftRpcHandlers;
 import io.tamada.dcs.raft.wire.VoteGate;
 import io.tamada.dcs.raft.wire.WireTimers;
@@ -297,6 +298,11 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         }
     }
 
+    private boolean leads() {
+        Node here = node;
+        return here != null && here.isLeader(false);
+    }
+
     /// Starts the library's node.
     ///
     /// @param initial the members to use while the log lists none; empty for a node that waits to
@@ -313,8 +319,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                             members,
                             machine,
                             log,
-                            consensusCaller,
-                            gate,
+                            new RaftNodeOptions(consensusCaller, gate, this::leads),
                             appenders);
             Node started =
                     ScopedValue.where(HeartbeatScaler.OF_NODE, scaler)

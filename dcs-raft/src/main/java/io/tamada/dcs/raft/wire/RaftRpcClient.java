@@ -11,22 +11,22 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the consensus library's calls to other nodes through a [Caller].
 ///
-/// The library requests connections while it holds its locks, so nothing here waits for one. A
-/// disconnected peer is reported as such, and connected in the background.
+/// The library requests connections while it holds its locks, so nothing here waits for one. To a
+/// leader, a disconnected peer is reported as such, and connected in the background. The requests
+/// of a candidate are queued instead, because followers have no connections to each other, and the
+/// library would skip such a peer until the next election.
 final class RaftRpcClient implements RpcClient {
 
     private @Nullable Caller caller;
     private @Nullable VoteGate gate;
+    private BooleanSupplier leads = () -> false;
     private @Nullable ReplicatorGroup replicators;
 
     @Override
@@ -37,6 +37,7 @@ final class RaftRpcClient implements RpcClient {
         Caller connections = ours.caller();
         caller = connections;
         gate = ours.gate();
+        leads = ours.leads();
         connections.onConnected(this::connected);
         return true;
     }
@@ -63,12 +64,12 @@ final class RaftRpcClient implements RpcClient {
 
     @Override
     public boolean checkConnection(Endpoint endpoint) {
-        return caller().isConnected(Peers.address(endpoint));
+        return !leads.getAsBoolean() || caller().isConnected(Peers.address(endpoint));
     }
 
     @Override
     public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
-        boolean connected = caller().isConnected(Peers.address(endpoint));
+        boolean connected = checkConnection(endpoint);
         if (!connected && createIfAbsent) {
             caller().connect(Peers.address(endpoint));
         }
@@ -85,32 +86,13 @@ final class RaftRpcClient implements RpcClient {
         replicators = replicatorGroup;
     }
 
+    /// The library calls this only to ping a peer that is not connected.
     @Override
     public Object invokeSync(
             Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMs)
-            throws InterruptedException, RemotingException {
-        CompletableFuture<Object> result = new CompletableFuture<>();
-        invokeAsync(
-                endpoint,
-                request,
-                context,
-                (answer, error) -> {
-                    if (error == null) {
-                        result.complete(answer);
-                    } else {
-                        result.completeExceptionally(error);
-                    }
-                },
-                timeoutMs);
-        try {
-            return result.get(timeoutMs, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RemotingException known
-                    ? known
-                    : new RemotingException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new InvokeTimeoutException("no response from " + endpoint);
-        }
+            throws RemotingException {
+        caller().connect(Peers.address(endpoint));
+        throw new RemotingException("not connected to " + endpoint);
     }
 
     @Override
