@@ -110,6 +110,7 @@ final class Given {
     private @Nullable FailsafePromise ping;
     private boolean leaving;
     private Evidence evidence = Evidence.NONE;
+    private Duration peerDelay = Duration.ZERO;
     private Memory memory;
     private boolean configured = true;
 
@@ -601,6 +602,12 @@ final class Given {
         return this;
     }
 
+    /// Requests to peers take this long.
+    Given peersTake(Duration delay) {
+        peerDelay = delay;
+        return this;
+    }
+
     // ---- what comes of what is done
 
     Given peer(String name, Answers answer) {
@@ -827,6 +834,7 @@ final class Given {
                                 p.name(),
                                 peers.getOrDefault(p.name(), new PeerAnswer.Silent("timeout"))));
                 evidence = evidence.withPeers(answers);
+                later(peerDelay);
                 yield Outcome.NONE;
             }
             case Decision.AskConsent(_, var asked, _, _) -> consented(asked);

@@ -115,6 +115,17 @@ class VanishedLeaseRulesTest {
     }
 
     @Test
+    void a_probe_that_ends_just_before_the_wait_is_not_repeated() {
+        Given candidate = candidate().later(Duration.ofSeconds(10));
+        candidate.turn().goes(Rule.WAIT_FOR_LEASE_END);
+        candidate.peersTake(Duration.ofSeconds(2)).later(Duration.ofMillis(26_500));
+        candidate.turn().goes(Rule.PROBE_LEADER, Rule.WAIT_FOR_LEASE_END);
+
+        candidate.peersTake(Duration.ZERO).later(Duration.ofSeconds(1));
+        assertThat(asked(candidate.turn().passes(Rule.WIN_RACE))).containsOnly(Given.C);
+    }
+
+    @Test
     void the_wait_ends_when_the_holder_says_that_it_has_stopped() {
         candidate().member("b", m -> m.state(PostgresState.STOPPED)).turn().passes(Rule.WIN_RACE);
     }

@@ -105,7 +105,9 @@ public final class VanishedLease {
         }
         // Election timeouts are measured from the start of the election.
         ElectionState.racesSince(d, d.seen.now());
-        if (left.compareTo(LeaseMargins.peerTimeout(d.seen.settings().timings())) > 0) {
+        // A request that has just ended has used up that time, and its result must be recorded.
+        if (!d.notYet(Rule.PROBE_LEADER)
+                || left.compareTo(LeaseMargins.peerTimeout(d.seen.settings().timings())) > 0) {
             Decision probe = LeaderProbe.decide(d, view);
             if (probe != null) {
                 return probe;
