@@ -1,6 +1,8 @@
 package io.tamada.pg.process;
 
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -10,7 +12,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -159,7 +163,7 @@ public record OsProcess(long pid, long startTicks) {
     /// Returns the live child processes.
     public List<OsProcess> children() {
         return HAS_PROC
-                ? all(stat -> stat.parent() == pid)
+                ? all(_ -> true, stat -> stat.parent() == pid)
                 : ProcessHandle.of(pid).stream()
                         .flatMap(ProcessHandle::children)
                         .flatMap(child -> Stream.ofNullable(of(child.pid())))
@@ -186,26 +190,27 @@ public record OsProcess(long pid, long startTicks) {
 
     /// Returns the visible live processes that were started as one of these executables.
     public static List<OsProcess> named(Collection<String> programs) {
-        return all(stat -> stat.isOneOf(programs));
+        Set<String> names = Stat.truncated(programs);
+        return all(names::contains, _ -> true);
     }
 
     static List<OsProcess> inSession(long session) {
         return HAS_PROC
-                ? all(stat -> stat.session() == session)
+                ? all(_ -> true, stat -> stat.session() == session)
                 : Optional.ofNullable(of(session)).stream().toList();
     }
 
     /// Returns this user's live processes that were started with `NAME=value`.
     static List<OsProcess> withVariable(String assignment) {
-        return all(_ -> true).stream()
+        return all(_ -> true, _ -> true).stream()
                 .filter(process -> process.words("environ").contains(assignment))
                 .toList();
     }
 
-    private static List<OsProcess> all(Predicate<Stat> wanted) {
+    private static List<OsProcess> all(Predicate<String> named, Predicate<Stat> wanted) {
         List<OsProcess> result = new ArrayList<>();
         for (long candidate : HAS_PROC ? allPids() : List.<Long>of()) {
-            Stat stat = Stat.read(candidate);
+            Stat stat = Stat.read(candidate, named);
             if (stat != null && !stat.dead() && wanted.test(stat)) {
                 result.add(new OsProcess(candidate, stat.startTicks()));
             }
@@ -311,21 +316,37 @@ public record OsProcess(long pid, long startTicks) {
         /// The kernel truncates a process name to this length.
         static final int NAME_MAX = 15;
 
+        /// The kernel returns the line in one read.
+        private static final int LINE_MAX = 2048;
+
         boolean isOneOf(Collection<String> programs) {
+            return truncated(programs).contains(name);
+        }
+
+        static Set<String> truncated(Collection<String> programs) {
             return names(programs)
-                    .anyMatch(p -> p.substring(0, Math.min(p.length(), NAME_MAX)).equals(name));
+                    .map(p -> p.substring(0, Math.min(p.length(), NAME_MAX)))
+                    .collect(Collectors.toSet());
+        }
+
+        static @Nullable Stat read(long pid) {
+            return read(pid, _ -> true);
         }
 
         /// Source: proc(5), `/proc/pid/stat`. The name is in parentheses and may hold any
-        /// character.
-        static @Nullable Stat read(long pid) {
-            try {
-                String text =
-                        Files.readString(
-                                PROC.resolve(Long.toString(pid)).resolve("stat"),
-                                StandardCharsets.ISO_8859_1);
+        /// character. A search reads this for every process on the host, during a switchover too.
+        ///
+        /// @return null also for a process with another name
+        static @Nullable Stat read(long pid, Predicate<String> named) {
+            try (InputStream in = new FileInputStream("/proc/" + pid + "/stat")) {
+                byte[] line = new byte[LINE_MAX];
+                String text = new String(line, 0, in.read(line), StandardCharsets.ISO_8859_1);
                 int open = text.indexOf('(');
                 int close = text.lastIndexOf(')');
+                String name = text.substring(open + 1, close);
+                if (!named.test(name)) {
+                    return null;
+                }
                 String[] rest = text.substring(close + 2).split(" ", -1);
                 boolean dead =
                         switch (rest[0]) {
@@ -334,7 +355,7 @@ public record OsProcess(long pid, long startTicks) {
                             default -> false;
                         };
                 return new Stat(
-                        text.substring(open + 1, close),
+                        name,
                         dead,
                         rest[0].equals("S"),
                         (Long.parseLong(rest[6]) & FORKED) != 0,
