@@ -131,6 +131,13 @@ public final class ServerStop {
         if (how.checkpoint() && how.mode() == Mode.FAST && ready) {
             progress.detail("checkpoint");
             checkpoint(instance, how.checkpointWithin());
+            if (how.remainder() == Remainder.AGENT) {
+                new SegmentSwitch(instance, time)
+                        .run(
+                                Objects.requireNonNullElse(
+                                        how.checkpointWithin(),
+                                        ShutdownWatch.stallLimit(instance)));
+            }
             instance.control.expectShutdown(CONTROL_WAIT);
         }
         progress.state(PostgresState.STOPPING);
