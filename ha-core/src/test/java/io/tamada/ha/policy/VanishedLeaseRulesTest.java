@@ -64,7 +64,7 @@ class VanishedLeaseRulesTest {
     void a_candidate_waits_until_the_last_renewal_has_run_out() {
         Given candidate = candidate();
         candidate.turn().goes(Rule.WAIT_FOR_LEASE_END);
-        candidate.later(Duration.ofSeconds(29)).turn().goes(Rule.WAIT_FOR_LEASE_END);
+        candidate.later(Duration.ofSeconds(29)).turn().holds(Rule.WAIT_FOR_LEASE_END);
 
         candidate.later(Duration.ofSeconds(1)).turn().passes(Rule.WIN_RACE);
     }
@@ -75,7 +75,7 @@ class VanishedLeaseRulesTest {
             Given candidate = candidate().later(Duration.ofSeconds(second));
             candidate.turn().holds(Rule.WAIT_FOR_LEASE_END);
 
-            candidate.later(Duration.ofSeconds(29)).turn().goes(Rule.WAIT_FOR_LEASE_END);
+            candidate.later(Duration.ofSeconds(29)).turn().holds(Rule.WAIT_FOR_LEASE_END);
         }
     }
 
@@ -123,6 +123,18 @@ class VanishedLeaseRulesTest {
 
         candidate.peersTake(Duration.ZERO).later(Duration.ofSeconds(1));
         assertThat(asked(candidate.turn().passes(Rule.WIN_RACE))).containsOnly(Given.C);
+    }
+
+    @Test
+    void a_holder_without_a_key_is_probed_even_if_that_outlasts_the_wait() {
+        Given candidate = candidate();
+        candidate.turn().goes(Rule.WAIT_FOR_LEASE_END);
+        candidate.later(Duration.ofMillis(27_500)).turn().holdsFor(Duration.ofMillis(400));
+
+        candidate.peersTake(Duration.ofSeconds(2)).later(Duration.ofMillis(400));
+        Turn election = candidate.turn().passes(Rule.PROBE_LEADER);
+        assertThat(asked(election)).containsOnlyOnce(Given.B);
+        assertThat(asked(candidate.turn())).doesNotContain(Given.B);
     }
 
     @Test

@@ -100,22 +100,24 @@ public final class VanishedLease {
         MemberStatus holder = view.member(last.holder());
         boolean handsOver = request != null && holder != null && !holder.isRunning();
         Duration left = Duration.ofNanos(endNanos(d, last) - d.seen.now());
-        if (handsOver || !left.isPositive()) {
+        boolean waits = !handsOver && left.isPositive();
+        // The election would ask a holder without a key anyway, so its probe may outlast the wait.
+        boolean mayProbe =
+                holder == null
+                        || left.compareTo(LeaseMargins.peerTimeout(d.seen.settings().timings()))
+                                > 0;
+        boolean hasProbed = !d.notYet(Rule.PROBE_LEADER);
+        Decision probe = (waits && mayProbe) || hasProbed ? LeaderProbe.decide(d, view) : null;
+        if (!waits) {
             return null;
         }
         // Election timeouts are measured from the start of the election.
         ElectionState.racesSince(d, d.seen.now());
-        // A request that has just ended has used up that time, and its result must be recorded.
-        if (!d.notYet(Rule.PROBE_LEADER)
-                || left.compareTo(LeaseMargins.peerTimeout(d.seen.settings().timings())) > 0) {
-            Decision probe = LeaderProbe.decide(d, view);
-            if (probe != null) {
-                return probe;
-            }
-        }
         Duration again =
                 DecisionContext.shorter(left, holder != null ? SOON : Duration.ofSeconds(1));
-        return d.holdFor(again, Rule.WAIT_FOR_LEASE_END, last.holder());
+        return probe != null
+                ? probe
+                : d.holdFor(LeaderProbe.limit(d, again), Rule.WAIT_FOR_LEASE_END, last.holder());
     }
 
     /// Returns the latest time by which the holder's lease guard has stopped its server.
