@@ -21,9 +21,12 @@ public final class Record {
         Path output = Path.of(arguments[3]);
         ClusterBuilder cluster =
                 new ClusterBuilder(
-                        folder, Software.tamada(Path.of(arguments[1])), Path.of(arguments[2]));
+                                folder,
+                                Software.tamada(Path.of(arguments[1])),
+                                Path.of(arguments[2]))
+                        .members(2);
         if (arguments.length > 4) {
-            cluster.members(2).dcs(new EtcdStore(folder, arguments[4], Host.LOOPBACK));
+            cluster.dcs(new EtcdStore(folder, arguments[4], Host.LOOPBACK));
         }
         ClassCache.record(cluster, output);
         System.exit(Files.exists(output) ? 0 : 1);
