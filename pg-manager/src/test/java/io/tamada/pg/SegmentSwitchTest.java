@@ -60,8 +60,8 @@ class SegmentSwitchTest extends ServerFixture {
     /// @return the number of the segment
     private long fill(int bytes) {
         one.sql("SELECT pg_switch_wal()");
-        String message = "SELECT pg_logical_emit_message(true, 'fill', repeat('x', %s))";
-        return Lsn.parse(one.sql(message.formatted(bytes))).value() / SEGMENT;
+        String message = "SELECT pg_logical_emit_message(true, 'fill', repeat('x', " + bytes + "))";
+        return Lsn.parse(one.sql(message)).value() / SEGMENT;
     }
 
     private void restartWithSynchronousStandby() {

@@ -23,25 +23,12 @@ record SegmentSwitch(PostgresInstance instance, TimeSource time) {
     private static final String SYNCHRONOUS =
             "pg_stat_replication WHERE sync_state IN ('sync', 'quorum')";
 
-    /// With archiving, the shutdown itself switches. On a full volume, a switch would be fatal.
-    private static final String SWITCH =
-            """
-            SELECT pg_switch_wal() FROM pg_size_bytes(current_setting('wal_segment_size')) size
-            WHERE current_setting('archive_mode') = 'off' AND 2 * size < %s
-                AND 3 * mod(pg_current_wal_flush_lsn() - '0/0', size) > size
-                AND EXISTS (SELECT FROM %s)
-            """;
-
-    private static final String UNSENT =
-            "SELECT sum(greatest('%s' - write_lsn::pg_lsn, 0)) FROM %s";
-
     /// A failure is only logged, because the switchover does not depend on this.
     ///
     /// @param timeout of the wait for the standbys
     void run(Duration timeout) throws InterruptedException {
         try {
-            long free = instance.data.walDirectory().toFile().getUsableSpace();
-            if (query(SWITCH.formatted(free, SYNCHRONOUS)) != null) {
+            if (switchIfShorter()) {
                 Lsn end = Lsn.parse(String.valueOf(query("SELECT pg_current_wal_flush_lsn()")));
                 awaitStandbys(end, Deadline.after(time, timeout));
             }
@@ -56,12 +43,29 @@ record SegmentSwitch(PostgresInstance instance, TimeSource time) {
         }
     }
 
+    /// With archiving, the shutdown itself switches. On a full volume, a switch would be fatal.
+    private boolean switchIfShorter() throws SQLException {
+        long free = instance.data.walDirectory().toFile().getUsableSpace();
+        String sql =
+                """
+                SELECT pg_switch_wal() FROM pg_size_bytes(current_setting('wal_segment_size')) size
+                WHERE current_setting('archive_mode') = 'off' AND 2 * size < %s
+                    AND 3 * mod(pg_current_wal_flush_lsn() - '0/0', size) > size
+                    AND EXISTS (SELECT FROM %s)
+                """
+                        .formatted(free, SYNCHRONOUS);
+        return query(sql) != null;
+    }
+
     /// On a slow link the shutdown would otherwise look stalled, and the switchover would fail.
     private void awaitStandbys(Lsn end, Deadline by) throws SQLException, InterruptedException {
         long least = Long.MAX_VALUE;
         Deadline stalled = Deadline.after(time, STALL);
         while (!by.hasPassed() && !stalled.hasPassed()) {
-            String bytes = query(UNSENT.formatted(end, SYNCHRONOUS));
+            String bytes =
+                    query(
+                            "SELECT sum(greatest('%s' - write_lsn::pg_lsn, 0)) FROM %s"
+                                    .formatted(end, SYNCHRONOUS));
             long unsent = bytes == null ? 0 : Long.parseLong(bytes);
             if (unsent == 0) {
                 return;
