@@ -321,6 +321,7 @@ final class Tasks {
                                 null,
                                 null,
                                 false,
+                                false,
                                 ServerStop.Remainder.NEXT_RUN),
                         restarting);
         if (!stopped.succeeded()) {

@@ -6,15 +6,18 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.PostgresTask.Stop.Mode;
+import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
+import io.tamada.pg.sql.OldNames;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A switchover leaves little of the current WAL segment for the standbys to receive again.
+/// A handover leaves little of the current WAL segment for the standbys to receive again.
 @Tag("integration")
 class SegmentSwitchTest extends ServerFixture {
 
@@ -45,6 +48,17 @@ class SegmentSwitchTest extends ServerFixture {
     }
 
     @Test
+    void anAgentThatExitsEndsTheSegmentAndARestartDoesNot() {
+        long segment = fill(12 << 20);
+        makeSynchronous();
+        one.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
+        assertThat(one.primary().position().value() / SEGMENT).isEqualTo(segment);
+
+        makeSynchronous();
+        assertThat(stop(Reason.SHUTDOWN).value() / SEGMENT).isEqualTo(segment + 1);
+    }
+
+    @Test
     void aFrozenStandbyDoesNotPreventTheShutdown() {
         long segment = fill(15 << 20);
         makeSynchronous();
@@ -59,7 +73,7 @@ class SegmentSwitchTest extends ServerFixture {
 
     /// @return the number of the segment
     private long fill(int bytes) {
-        one.sql("SELECT pg_switch_wal()");
+        one.sql(OldNames.in(one.primary().server().version(), "SELECT pg_switch_wal()"));
         String message = "SELECT pg_logical_emit_message(true, 'fill', repeat('x', " + bytes + "))";
         return Lsn.parse(one.sql(message)).value() / SEGMENT;
     }
@@ -80,7 +94,11 @@ class SegmentSwitchTest extends ServerFixture {
 
     /// @return the position of the shutdown checkpoint
     private Lsn stop() {
-        one.succeed(FAST);
+        return stop(Reason.SWITCHOVER);
+    }
+
+    private Lsn stop(Reason reason) {
+        one.succeed(new PostgresTask.Stop(Mode.FAST, true, null, reason));
         return Objects.requireNonNull(one.stopped().control()).checkpoint();
     }
 }

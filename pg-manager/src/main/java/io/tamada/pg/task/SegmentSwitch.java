@@ -10,7 +10,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Starts a new WAL segment before a switchover, if that shortens the wait of synchronous commits.
+/// Starts a new WAL segment before a handover, if that shortens the wait of synchronous commits.
 ///
 /// After the promotion they wait until a standby has received the used part of the current segment
 /// twice, once on each timeline. A switch sends the unused part once, while this server still runs.
@@ -23,7 +23,7 @@ record SegmentSwitch(PostgresInstance instance, TimeSource time) {
     private static final String SYNCHRONOUS =
             "pg_stat_replication WHERE sync_state IN ('sync', 'quorum')";
 
-    /// A failure is only logged, because the switchover does not depend on this.
+    /// A failure is only logged, because the handover does not depend on this.
     ///
     /// @param timeout of the wait for the standbys
     void run(Duration timeout) throws InterruptedException {

@@ -80,30 +80,32 @@ public final class ServerStop {
     ///   progress
     /// @param timeout when to escalate; null to escalate only on a stall
     /// @param notifyCallback whether to run `on_stop`; false during a restart
+    /// @param handover whether a standby is promoted next, if this server is the primary
     public record How(
             Mode mode,
             boolean checkpoint,
             @Nullable Duration checkpointWithin,
             @Nullable Duration timeout,
             boolean notifyCallback,
+            boolean handover,
             Remainder remainder) {
 
         public How(
                 Mode mode, boolean checkpoint, @Nullable Duration timeout, boolean notifyCallback) {
-            this(mode, checkpoint, timeout, timeout, notifyCallback, Remainder.THIS_RUN);
+            this(mode, checkpoint, timeout, timeout, notifyCallback, false, Remainder.THIS_RUN);
         }
 
         public static How of(PostgresTask.Stop order) {
             boolean bounded = order.reason() == PostgresTask.Stop.Reason.BOUNDED_SWITCHOVER;
+            boolean switchover = bounded || order.reason() == PostgresTask.Stop.Reason.SWITCHOVER;
             return new How(
                     order.mode(),
                     order.checkpoint(),
                     bounded ? null : order.timeout(),
                     order.timeout(),
                     true,
-                    bounded || order.reason() == PostgresTask.Stop.Reason.SWITCHOVER
-                            ? Remainder.AGENT
-                            : Remainder.THIS_RUN);
+                    switchover || order.reason() == PostgresTask.Stop.Reason.SHUTDOWN,
+                    switchover ? Remainder.AGENT : Remainder.THIS_RUN);
         }
     }
 
@@ -131,7 +133,7 @@ public final class ServerStop {
         if (how.checkpoint() && how.mode() == Mode.FAST && ready) {
             progress.detail("checkpoint");
             checkpoint(instance, how.checkpointWithin());
-            if (how.remainder() == Remainder.AGENT) {
+            if (how.handover()) {
                 new SegmentSwitch(instance, time)
                         .run(
                                 Objects.requireNonNullElse(
