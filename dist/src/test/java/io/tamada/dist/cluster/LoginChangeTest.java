@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.PrivateFiles;
+import io.tamada.harness.Sql;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,14 +45,14 @@ class LoginChangeTest {
         Member primary = cluster.awaitPrimary();
         String senders =
                 "SELECT string_agg(pid::text, ' ' ORDER BY pid) FROM pg_stat_replication WHERE state = 'streaming'";
-        String before = primary.query(senders);
+        String before = query(primary, senders);
 
         for (Member standby : cluster.standbys()) {
             standby.edit(tls);
         }
         cluster.ctl("reload", "--force");
         Verdicts.await(primary, ClusterHealth.State.DEGRADED, "replication_login_refused");
-        assertThat(primary.query(senders)).isEqualTo(before);
+        assertThat(query(primary, senders)).isEqualTo(before);
 
         primary.edit(tls);
         cluster.ctl("reload", Cluster.SCOPE, primary.name(), "--force");
@@ -55,9 +60,21 @@ class LoginChangeTest {
                 "both use TLS",
                 Cluster.TIMEOUT,
                 () ->
-                        primary.query(
+                        query(
+                                        primary,
                                         "SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE ssl AND state = 'streaming'")
                                 .equals("2"));
         Verdicts.awaitRecovery(cluster);
+    }
+
+    /// Over TCP, because the sample admits local users only under their own names.
+    private static String query(Member member, String sql) throws SQLException {
+        try (Connection connection =
+                DriverManager.getConnection(
+                        "jdbc:postgresql://" + member.postgresAddress() + "/postgres",
+                        Account.SUPERUSER.user(),
+                        Account.SUPERUSER.password())) {
+            return Sql.query(connection, sql);
+        }
     }
 }

@@ -62,6 +62,7 @@ class StandbyChoiceTest {
     void commitsAreReleasedWhenAWalSenderReadsTheNamesLate() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
                         .dynamic("synchronous_mode: true")
                         .parameters(
                                 "wal_sender_timeout: 0",
