@@ -13,7 +13,6 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -27,10 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OldVersionsTest extends ServerFixture {
 
     private TestServer server(String name, String version) {
-        Map<String, Object> settings = new HashMap<>(UnpackedServer.settings(version));
-        // A base backup of 9.6 always syncs.
-        settings.put("basebackup", List.of());
-        return server(name, settings);
+        return server(name, UnpackedServer.settingsWithSyncedBackup(version));
     }
 
     @ParameterizedTest

@@ -1,7 +1,5 @@
 package io.tamada.pg;
 
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
@@ -11,9 +9,6 @@ class SegmentSwitch96Test extends SegmentSwitchTest {
 
     @Override
     Map<String, ?> version() {
-        Map<String, Object> settings = new HashMap<>(UnpackedServer.settings("9.6"));
-        // Its pg_basebackup has no --no-sync.
-        settings.put("basebackup", List.of());
-        return settings;
+        return UnpackedServer.settingsWithSyncedBackup("9.6");
     }
 }

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Assumptions;
@@ -20,6 +22,13 @@ public final class UnpackedServer {
         return Map.of(
                 "bin_dir",
                 programs("postgresql-" + major, "usr/lib/postgresql/" + major + "/bin").toString());
+    }
+
+    /// Like [#settings], without the `--no-sync` that `pg_basebackup` 9.6 lacks.
+    static Map<String, ?> settingsWithSyncedBackup(String major) {
+        Map<String, Object> settings = new HashMap<>(settings(major));
+        settings.put("basebackup", List.of());
+        return settings;
     }
 
     /// The folder of an unpacked server's programs; without it the test is skipped, saying so.
