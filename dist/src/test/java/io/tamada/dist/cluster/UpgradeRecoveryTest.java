@@ -140,9 +140,15 @@ class UpgradeRecoveryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--finish, new on 17", "--rollback, old on 15"})
-    void anUpgradeOfTheLastReleaseCanBeEnded(String option, String row) throws Exception {
-        start(Programs.release("3d4569e0"), "{}");
+    @CsvSource({
+        "3d4569e0, --finish, new on 17",
+        "3d4569e0, --rollback, old on 15",
+        "a60fa198, --finish, new on 17",
+        "efcdcbed, --rollback, old on 15"
+    })
+    void anUpgradeOfAnEarlierReleaseCanBeEnded(String commit, String option, String row)
+            throws Exception {
+        start(Programs.release(commit), "{}");
         upgrade("--hold=" + standby);
         cluster.ctl("pause", "--wait");
         for (Member member : List.of(standby, leader)) {
