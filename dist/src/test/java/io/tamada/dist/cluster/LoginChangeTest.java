@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.PrivateFiles;
@@ -14,7 +13,6 @@ import io.tamada.testkit.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -69,11 +67,7 @@ class LoginChangeTest {
 
     /// Over TCP, because the sample admits local users only under their own names.
     private static String query(Member member, String sql) throws SQLException {
-        try (Connection connection =
-                DriverManager.getConnection(
-                        "jdbc:postgresql://" + member.postgresAddress() + "/postgres",
-                        Account.SUPERUSER.user(),
-                        Account.SUPERUSER.password())) {
+        try (Connection connection = Sql.connectAsSuperuser(member.postgresAddress())) {
             return Sql.query(connection, sql);
         }
     }

@@ -35,6 +35,11 @@ public final class Sql {
         return open(String.join(",", addresses), "postgres", login);
     }
 
+    /// As the superuser, over TCP. The shipped sample allows that; the harness's defaults do not.
+    public static Connection connectAsSuperuser(String address) throws SQLException {
+        return open(address, "postgres", login(Account.SUPERUSER, TIMEOUT));
+    }
+
     /// As the superuser, over the Unix-domain socket.
     public static Connection connectLocally(Path socket, String database) throws SQLException {
         Properties login = login(Account.SUPERUSER, TIMEOUT);
