@@ -153,4 +153,18 @@ class RoutineWorkRulesTest {
                 .never(Rule.COMPARE_WITH_LEADER);
         leader.postgres(Given.standby(1, 1000, remote, null)).turn().ends(Rule.REWIND);
     }
+
+    @Test
+    void neither_do_streams_that_send_the_same_segment_over_a_slow_link() {
+        Given leader = given().standbyCluster().iLead().compared(new Divergence.Diverged("forked"));
+        Upstream remote =
+                new Upstream.Remote(
+                        Objects.requireNonNull(leader.observation().settings().standbyCluster()));
+        leader.postgres(Given.standby(1, 1000, remote, null)).turn();
+        leader.turn();
+
+        leader.postgres(Given.standby(1, 1000, remote, "streaming")).turn();
+        leader.later(LATER).turn().never(Rule.COMPARE_WITH_LEADER);
+        leader.postgres(Given.standby(1, 1000, remote, null)).turn().ends(Rule.REWIND);
+    }
 }

@@ -27,8 +27,9 @@ public final class StarvedStandby {
     /// How long a `replicatefrom` member that looks healthy but sends no WAL is bypassed.
     private static final Duration BYPASS = Duration.ofMinutes(5);
 
-    /// A diverged standby is `streaming` for a moment in each attempt.
-    private static final Duration STREAM_MIN = Duration.ofSeconds(1);
+    /// A diverged standby is `streaming` in each attempt, while it receives its last WAL segment
+    /// again. That takes 13 s for 16 MB at 10 Mbit/s.
+    private static final Duration STREAM_MIN = Duration.ofSeconds(15);
 
     private StarvedStandby() {}
 
