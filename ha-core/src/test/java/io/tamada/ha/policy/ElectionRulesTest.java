@@ -449,6 +449,31 @@ class ElectionRulesTest {
                 .passes(Rule.WIN_RACE);
     }
 
+    /// `c` may not lead, and has followed a leader that published nothing before it was lost.
+    private static Given behindAnUnpublishedTimeline(long by) {
+        return race().config("maximum_lag_on_failover", 500)
+                .peer("c", standbyAt(1000 + by).timeline(2).tag("nofailover", true));
+    }
+
+    @Test
+    void the_lag_limit_also_applies_to_a_timeline_that_was_never_published() {
+        behindAnUnpublishedTimeline(501)
+                .turn()
+                .ends(Rule.NOT_THE_HEALTHIEST)
+                .because("maximum_lag_on_failover");
+        behindAnUnpublishedTimeline(500).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void an_operator_can_give_up_such_a_timeline() {
+        behindAnUnpublishedTimeline(501).failoverTo("a").turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_published_timeline_is_measured_by_the_published_position() {
+        behindAnUnpublishedTimeline(501).history(1000).turn().passes(Rule.WIN_RACE);
+    }
+
     @Test
     void a_member_that_left_the_store_is_still_asked() {
         given().nobodyLeads()

@@ -122,6 +122,12 @@ final class Comparison {
             return Standing.OUT.because(peer + " is on a branch that the cluster has abandoned");
         }
         int on = Timelines.number(a.timeline());
+        if (!mayLead(peer, a) && showsUnpublishedCommits(a)) {
+            return Standing.GOES_FIRST.because(
+                    "%s is ahead by more than maximum_lag_on_failover, at %s of timeline %s"
+                            .formatted(peer, a.position(), on));
+        }
+
         // A member that the keys exclude may still prove that they are outdated.
         if ((sync || !a.tags().noFailover()) && timeline > 0 && on > timeline) {
             return onNewerTimeline(peer, a);
@@ -143,6 +149,17 @@ final class Comparison {
             return onOtherBranch(peer, a);
         }
         return a.position().isAfter(mine) ? ahead(peer, a) : notAhead(peer, a);
+    }
+
+    /// Whether the peer has more WAL than may be lost, from a leader that committed alone and never
+    /// published its timeline. The published position then says nothing about this member's lag.
+    private boolean showsUnpublishedCommits(Answered a) {
+        return !sync
+                && !d.standbyCluster()
+                && timeline > 0
+                && Timelines.number(a.timeline()) > Math.max(timeline, view.timeline())
+                && !a.hasDiverged()
+                && a.position().minus(mine) > rules.lagMax();
     }
 
     /// Waiting for a member that does not take part in the race would block forever.
