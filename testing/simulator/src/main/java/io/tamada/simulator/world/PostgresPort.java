@@ -257,10 +257,11 @@ public final class PostgresPort implements PostgresControl {
         if (data == null) {
             return new OrderResult.Failed("there is no data");
         }
+        // The real manager needs no login for this.
+        scripts.join();
         if (isLockedOut()) {
             return new OrderResult.Failed("the agent cannot log in");
         }
-        scripts.join();
         switch (order) {
             case PostgresOrder.Follow(Upstream upstream, boolean leading) -> {
                 scripts.assume(leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA);
