@@ -150,6 +150,11 @@ final class HaLoop {
 
     private Evidence done(Observation seen, Step step) throws InterruptedException {
         statusPublisher.showChange(seen, step);
+        if (step.decision() instanceof Decision.AskPeers
+                || step.decision() instanceof Decision.AskVotes
+                || step.decision() instanceof Decision.Compare) {
+            statusPublisher.beforeWait(seen);
+        }
         boolean fenced = context.watchdog().isFencing();
         Evidence after = executor.execute(step.decision(), seen);
         Outcome result = after.outcomes().get(step.decision().rule());

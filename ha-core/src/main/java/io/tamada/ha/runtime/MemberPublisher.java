@@ -73,6 +73,13 @@ final class MemberPublisher {
         }
     }
 
+    /// Renews the session in the middle of a cycle, once a third of its ttl has passed.
+    void keepSession(Duration ttl, Deadline by) throws InterruptedException {
+        if (hasSession() && published != null && time.nanos() - keptAt >= ttl.toNanos() / 3) {
+            boolean _ = isKept(ttl, by);
+        }
+    }
+
     /// Returns why the last write of the member key failed; null if it did not.
     @Nullable String error() {
         return error;

@@ -203,6 +203,17 @@ final class StatusPublisher {
         }
     }
 
+    /// Called before a cycle waits for other members. Several timeouts in a row could outlast a
+    /// standby's key, and the leader would then take it for lost and commit without it.
+    void beforeWait(Observation seen) throws InterruptedException {
+        if (seen.store() instanceof StoreAnswer.Seen
+                && seen.lease() == null
+                && seen.postgres() instanceof LocalPostgres.Standby) {
+            publisher.keepSession(
+                    seen.settings().timings().ttl(), observer.deadlines().store(seen.settings()));
+        }
+    }
+
     /// Positions are published once per `loop_wait`, but an upgrade waits for the one that shows
     /// its first commit.
     private static boolean hasUnpublishedUpgrade(Observation seen) {
