@@ -179,6 +179,10 @@ final class DecisionExecutor {
             observer.updateView(view -> ViewUpdate.leading(view, grant));
             WatchdogController.extend(context.watchdog(), observer.authority());
             context.renewals().post(WakeReason.LEASE);
+            if (seen.postgres() instanceof LocalPostgres.Standby) {
+                // Another leader may have come and gone since the last read.
+                observer.readAgain();
+            }
         }
         if (result instanceof LeaseResult.Refused) {
             voteState.withdrawCandidacy();

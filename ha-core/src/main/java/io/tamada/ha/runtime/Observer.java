@@ -101,6 +101,11 @@ final class Observer {
         return true;
     }
 
+    /// Replaces the view, even if it was read in this cycle.
+    void readAgain() throws InterruptedException {
+        read(true);
+    }
+
     private void read(boolean bypassCache) throws InterruptedException {
         confirmed = bypassCache;
         Deadline by = deadlines.store(settings);
@@ -186,8 +191,8 @@ final class Observer {
         return seen;
     }
 
-    /// The host may have been suspended since it read the DCS. Within one ttl another member may
-    /// have become the leader and failed, so an older view of the leader key proves nothing.
+    /// The host may have been suspended since it read the DCS. Within one ttl another member's
+    /// lease may have begun and expired, so an older view of the leader key proves nothing.
     private void discardStaleView(long now) {
         if (store instanceof StoreAnswer.Seen
                 && now - lastViewNanos > settings.timings().ttl().toNanos()) {

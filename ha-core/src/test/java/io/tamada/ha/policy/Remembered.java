@@ -131,6 +131,7 @@ final class Remembered {
                         backoffSinceNanos,
                         generation,
                         wonRequest,
+                        from.election().wonAfter(),
                         noRaceUntilNanos,
                         from.election().gaveWayNanos()),
                 new LeaseState(

@@ -12,16 +12,18 @@ import org.jspecify.annotations.Nullable;
 /// @param sinceNanos when the current race began; null while there is a leader
 /// @param generation the lease whose end stopped the WAL receiver, which makes the position final
 /// @param wonRequest the request under which the lease was requested, until it is cleared
+/// @param wonAfter what the DCS showed when the race was decided, until the lease is verified
 /// @param noRaceUntilNanos until when this member stays out, after a failed promotion; 0 for never
 /// @param gaveWayNanos when it last gave up a stalled promotion
 public record ElectionState(
         @Nullable Long sinceNanos,
         @Nullable String generation,
         @Nullable Revision wonRequest,
+        @Nullable LeaderTraces wonAfter,
         long noRaceUntilNanos,
         @Nullable Long gaveWayNanos) {
 
-    public static final ElectionState NONE = new ElectionState(null, null, null, 0, null);
+    public static final ElectionState NONE = new ElectionState(null, null, null, null, 0, null);
 
     public boolean staysOutAt(long now) {
         return now < noRaceUntilNanos;
@@ -33,6 +35,9 @@ public record ElectionState(
         }
         if (!d.seen.viewOrEmpty().isLeaderless()) {
             racesSince(d, null);
+        }
+        if (d.seen.lease() == null) {
+            winsAfter(d, null);
         }
     }
 
@@ -48,21 +53,59 @@ public record ElectionState(
         ElectionState s = d.memory.election;
         d.memory.election =
                 new ElectionState(
-                        nanos, s.generation, s.wonRequest, s.noRaceUntilNanos, s.gaveWayNanos);
+                        nanos,
+                        s.generation,
+                        s.wonRequest,
+                        s.wonAfter,
+                        s.noRaceUntilNanos,
+                        s.gaveWayNanos);
     }
 
     public static void positionIsFinal(DecisionContext d, @Nullable String after) {
         ElectionState s = d.memory.election;
         d.memory.election =
                 new ElectionState(
-                        s.sinceNanos, after, s.wonRequest, s.noRaceUntilNanos, s.gaveWayNanos);
+                        s.sinceNanos,
+                        after,
+                        s.wonRequest,
+                        s.wonAfter,
+                        s.noRaceUntilNanos,
+                        s.gaveWayNanos);
     }
 
     public static void winsUnder(DecisionContext d, @Nullable Revision request) {
         ElectionState s = d.memory.election;
         d.memory.election =
                 new ElectionState(
-                        s.sinceNanos, s.generation, request, s.noRaceUntilNanos, s.gaveWayNanos);
+                        s.sinceNanos,
+                        s.generation,
+                        request,
+                        s.wonAfter,
+                        s.noRaceUntilNanos,
+                        s.gaveWayNanos);
+    }
+
+    static void winsAfter(DecisionContext d, @Nullable LeaderTraces traces) {
+        ElectionState s = d.memory.election;
+        d.memory.election =
+                new ElectionState(
+                        s.sinceNanos,
+                        s.generation,
+                        s.wonRequest,
+                        traces,
+                        s.noRaceUntilNanos,
+                        s.gaveWayNanos);
+    }
+
+    /// Whether another member has led between the race and the grant of the lease. Only the first
+    /// view after the grant is compared, because this member then changes the keys itself.
+    public static boolean wasOvertaken(DecisionContext d) {
+        LeaderTraces before = d.memory.election.wonAfter;
+        if (before != null && !before.equals(LeaderTraces.of(d.storedView()))) {
+            return true;
+        }
+        winsAfter(d, null);
+        return false;
     }
 
     /// Begins or cancels a back-off of one ttl.
@@ -70,13 +113,20 @@ public record ElectionState(
         ElectionState s = d.memory.election;
         long until = out ? d.seen.now() + d.ttl().toNanos() : 0;
         d.memory.election =
-                new ElectionState(s.sinceNanos, s.generation, s.wonRequest, until, s.gaveWayNanos);
+                new ElectionState(
+                        s.sinceNanos,
+                        s.generation,
+                        s.wonRequest,
+                        s.wonAfter,
+                        until,
+                        s.gaveWayNanos);
     }
 
     public static void givesWay(DecisionContext d) {
         ElectionState s = d.memory.election;
         d.memory.election =
-                new ElectionState(s.sinceNanos, s.generation, s.wonRequest, 0, d.seen.now());
+                new ElectionState(
+                        s.sinceNanos, s.generation, s.wonRequest, s.wonAfter, 0, d.seen.now());
         staysOut(d, true);
     }
 }

@@ -307,6 +307,7 @@ record LeaderRace(
         Decision lease = Votes.forLease(d, d.storedView(), Rule.WIN_RACE);
         if (lease instanceof Decision.Coordinate) {
             LeaseState.trust(d);
+            ElectionState.winsAfter(d, LeaderTraces.of(d.storedView()));
         }
         return lease == null ? Votes.tooFew(d, d.storedView()) : lease;
     }

@@ -11,6 +11,7 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.election.Candidates;
+import io.tamada.ha.policy.election.ElectionState;
 import io.tamada.ha.policy.election.LivePeers;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.OutdatedDcs;
@@ -24,12 +25,17 @@ import org.jspecify.annotations.Nullable;
 /// Verifies a lease that was acquired without an election against the other members, before the
 /// server accepts writes under it. A leader key with this member's name proves only that it was the
 /// leader when the key was written; the DCS may have been restored since.
+///
+/// A lease from an election is valid only if no other member has led since the race was decided.
 public record LeaseVerification(DecisionContext d, ClusterView view) {
 
     private static final Duration SOON = Duration.ofMillis(200);
 
     /// @return null if the lease may be used
     public @Nullable Decision decide() {
+        if (d.seen.lease() != null && ElectionState.wasOvertaken(d)) {
+            return d.release(Rule.SUPERSEDED, null, "another member has led since the election");
+        }
         Long since = d.memory.lease.doubtedNanos();
         if (since == null || d.seen.lease() == null || d.memory.steppingDown != null) {
             return null;
