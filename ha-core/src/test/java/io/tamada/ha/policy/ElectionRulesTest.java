@@ -10,9 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.recovery.RewindState;
@@ -449,29 +451,40 @@ class ElectionRulesTest {
                 .passes(Rule.WIN_RACE);
     }
 
-    /// `c` may not lead, and has followed a leader that published nothing before it was lost.
-    private static Given behindAnUnpublishedTimeline(long by) {
-        return race().config("maximum_lag_on_failover", 500)
-                .peer("c", standbyAt(1000 + by).timeline(2).tag("nofailover", true));
+    /// `c` may not lead, and is on timeline 2. The last leader published only its reservation.
+    private static Given unpublished(String leader, int reserved, long ahead) {
+        var reservation =
+                new ClusterStatus.Reservation(Timeline.of(reserved), MemberName.of(leader));
+        Given race = race();
+        ClusterStatus status = race.view.status().withReservation(reservation);
+        return race.store(v -> v.status(status))
+                .config("maximum_lag_on_failover", 500)
+                .peer("c", standbyAt(1000 + ahead).timeline(2).tag("nofailover", true));
     }
 
     @Test
     void the_lag_limit_also_applies_to_a_timeline_that_was_never_published() {
-        behindAnUnpublishedTimeline(501)
+        unpublished("d", 2, 501)
                 .turn()
                 .ends(Rule.NOT_THE_HEALTHIEST)
                 .because("maximum_lag_on_failover");
-        behindAnUnpublishedTimeline(500).turn().passes(Rule.WIN_RACE);
+        unpublished("d", 2, 500).turn().passes(Rule.WIN_RACE);
     }
 
     @Test
     void an_operator_can_give_up_such_a_timeline() {
-        behindAnUnpublishedTimeline(501).failoverTo("a").turn().passes(Rule.WIN_RACE);
+        unpublished("d", 2, 501).failoverTo("a").turn().passes(Rule.WIN_RACE);
     }
 
     @Test
-    void a_published_timeline_is_measured_by_the_published_position() {
-        behindAnUnpublishedTimeline(501).history(1000).turn().passes(Rule.WIN_RACE);
+    void nobody_waits_for_such_a_timeline_if_its_leader_could_not_win() {
+        unpublished("d", 3, 501).turn().passes(Rule.WIN_RACE);
+        unpublished("c", 2, 501).turn().passes(Rule.WIN_RACE);
+        unpublished("d", 2, 501)
+                .config("failsafe_mode", true)
+                .failsafe("a", "b", "c")
+                .turn()
+                .passes(Rule.WIN_RACE);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tamada.ha.policy.election;
 
 import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lineage;
@@ -122,7 +123,7 @@ final class Comparison {
             return Standing.OUT.because(peer + " is on a branch that the cluster has abandoned");
         }
         int on = Timelines.number(a.timeline());
-        if (!mayLead(peer, a) && showsUnpublishedCommits(a)) {
+        if (!mayLead(peer, a) && showsUnpublishedCommits(peer, a)) {
             return Standing.GOES_FIRST.because(
                     "%s is ahead by more than maximum_lag_on_failover, at %s of timeline %s"
                             .formatted(peer, a.position(), on));
@@ -151,14 +152,18 @@ final class Comparison {
         return a.position().isAfter(mine) ? ahead(peer, a) : notAhead(peer, a);
     }
 
-    /// Whether the peer has more WAL than may be lost, from a leader that committed alone and never
-    /// published its timeline. The published position then says nothing about this member's lag.
-    private boolean showsUnpublishedCommits(Answered a) {
+    /// Whether the peer has more WAL than may be lost, from the last leader, which committed alone
+    /// and never published its timeline. The published position then says nothing about this
+    /// member's lag. Waiting makes sense only if that leader could win when it returns.
+    private boolean showsUnpublishedCommits(MemberName peer, Answered a) {
+        ClusterStatus.Reservation last = view.status().reservation();
         return !sync
-                && !d.standbyCluster()
+                && last != null
+                && last.timeline().equals(a.timeline())
+                && !last.member().equals(peer)
+                && !rules.isOutOfFailsafe(last.member())
                 && timeline > 0
-                && Timelines.number(a.timeline()) > Math.max(timeline, view.timeline())
-                && !a.hasDiverged()
+                && last.timeline().value() > timeline
                 && a.position().minus(mine) > rules.lagMax();
     }
 
