@@ -47,7 +47,8 @@ public final class PauseIsHonored extends Watching {
     private boolean isListed(Machine machine, Observation seen, Decision decision) {
         return switch (decision) {
             case Decision.Fence _ -> false;
-            case Decision.Operate(_, PostgresOrder.ResumeReplay _) -> false;
+            case Decision.Operate(_, PostgresOrder.ResumeReplay _) ->
+                    seen.recoveryConflict() && seen.settings().replication().isSynchronous();
             case Decision.Operate(_, PostgresOrder.SyncSlots(SlotPlan plan)) -> plan.keepUnknown();
             case Decision.Begin(_, PostgresTask task, Long request) ->
                     request != null
