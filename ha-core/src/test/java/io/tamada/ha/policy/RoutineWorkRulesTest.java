@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What goes on without the DCS or a leader.
@@ -138,33 +139,35 @@ class RoutineWorkRulesTest {
         leader.later(LATER).turn().ends(Rule.REWIND);
     }
 
-    @Test
-    void streams_that_end_at_once_do_not_postpone_the_comparison() {
-        Given leader = given().standbyCluster().iLead().compared(new Divergence.Diverged("forked"));
+    private static Given receiver(Given leader, @Nullable String state) {
         Upstream remote =
                 new Upstream.Remote(
                         Objects.requireNonNull(leader.observation().settings().standbyCluster()));
-        leader.postgres(Given.standby(1, 1000, remote, null)).turn();
-        leader.turn();
+        return leader.postgres(Given.standby(1, 1000, remote, state));
+    }
 
-        leader.later(LATER)
-                .postgres(Given.standby(1, 1000, remote, "streaming"))
-                .turn()
-                .never(Rule.COMPARE_WITH_LEADER);
-        leader.postgres(Given.standby(1, 1000, remote, null)).turn().ends(Rule.REWIND);
+    /// A standby leader that has diverged from its source, and receives no WAL.
+    private static Given starvedStandbyLeader() {
+        Given leader = given().standbyCluster().iLead().compared(new Divergence.Diverged("forked"));
+        receiver(leader, null).turn();
+        leader.turn();
+        return leader;
+    }
+
+    @Test
+    void streams_that_end_at_once_do_not_postpone_the_comparison() {
+        Given leader = starvedStandbyLeader();
+
+        receiver(leader.later(LATER), "streaming").turn().never(Rule.COMPARE_WITH_LEADER);
+        receiver(leader, null).turn().ends(Rule.REWIND);
     }
 
     @Test
     void neither_do_streams_that_send_the_same_segment_over_a_slow_link() {
-        Given leader = given().standbyCluster().iLead().compared(new Divergence.Diverged("forked"));
-        Upstream remote =
-                new Upstream.Remote(
-                        Objects.requireNonNull(leader.observation().settings().standbyCluster()));
-        leader.postgres(Given.standby(1, 1000, remote, null)).turn();
-        leader.turn();
+        Given leader = starvedStandbyLeader();
 
-        leader.postgres(Given.standby(1, 1000, remote, "streaming")).turn();
+        receiver(leader, "streaming").turn();
         leader.later(LATER).turn().never(Rule.COMPARE_WITH_LEADER);
-        leader.postgres(Given.standby(1, 1000, remote, null)).turn().ends(Rule.REWIND);
+        receiver(leader, null).turn().ends(Rule.REWIND);
     }
 }
