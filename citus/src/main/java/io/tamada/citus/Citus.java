@@ -12,6 +12,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -42,6 +43,7 @@ public final class Citus implements AutoCloseable {
     }
 
     private static final System.Logger LOG = System.getLogger(Citus.class.getName());
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
     private final CitusSettings settings;
     private final IntFunction<DistributedConfigStore> stores;
@@ -68,7 +70,7 @@ public final class Citus implements AutoCloseable {
         this.stores = stores;
         this.databases = databases;
         this.login = login;
-        notifier = new CoordinatorNotifier(stores, relay, time);
+        notifier = new CoordinatorNotifier(stores, relay, time, RETRY_DELAY);
     }
 
     /// Returns a wrapper that adds Citus handling. Pass it to the engine instead of `postgres`.

@@ -27,41 +27,34 @@ final class CoordinatorNotifier implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(CoordinatorNotifier.class.getName());
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     private static final int ATTEMPTS_MAX = 20;
 
     private final IntFunction<DistributedConfigStore> stores;
     private final Citus.Relay relay;
     private final TimeSource time;
+    private final Duration retryDelay;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofVirtual().name("citus-notifier").factory());
 
+    /// Used only on that thread.
+    private @Nullable Future<?> retry;
+
     CoordinatorNotifier(
-            IntFunction<DistributedConfigStore> stores, Citus.Relay relay, TimeSource time) {
+            IntFunction<DistributedConfigStore> stores,
+            Citus.Relay relay,
+            TimeSource time,
+            Duration retryDelay) {
         this.stores = stores;
         this.relay = relay;
         this.time = time;
+        this.retryDelay = retryDelay;
     }
 
     /// Returns immediately.
     void enqueue(GroupEvent event) {
-        enqueue(event, ATTEMPTS_MAX);
-    }
-
-    private void enqueue(GroupEvent event, int attempts) {
         try {
-            thread.execute(() -> {
-                boolean delivered = deliver(event, TIMEOUT);
-                // A new group may start before its coordinator.
-                if (!delivered && attempts > 1 && event.kind() == GroupEvent.Kind.AFTER_PROMOTE) {
-                    var _ =
-                            thread.schedule(
-                                    () -> enqueue(event, attempts - 1),
-                                    RETRY_DELAY.toSeconds(),
-                                    TimeUnit.SECONDS);
-                }
-            });
+            thread.execute(() -> attempt(event, TIMEOUT, ATTEMPTS_MAX));
         } catch (RejectedExecutionException e) {
             // The member is shutting down.
         }
@@ -71,11 +64,28 @@ final class CoordinatorNotifier implements AutoCloseable {
     /// includes the planned stops of other groups, and the cooldown for running transactions.
     void sendAndWait(GroupEvent event) throws InterruptedException {
         Duration timeout = event.timeout();
-        Future<?> sent = thread.submit(() -> deliver(event, timeout));
+        Future<?> sent = thread.submit(() -> attempt(event, timeout, 1));
         try {
             sent.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             sent.cancel(true);
+        }
+    }
+
+    /// Replaces the pending retry: an `after_promote` that followed a later `before_demote` would
+    /// resume the queries to a primary that is stopping.
+    private void attempt(GroupEvent event, Duration timeout, int attempts) {
+        if (retry != null) {
+            retry.cancel(false);
+        }
+        boolean delivered = deliver(event, timeout);
+        // A new group may start before its coordinator.
+        if (!delivered && attempts > 1 && event.kind() == GroupEvent.Kind.AFTER_PROMOTE) {
+            retry =
+                    thread.schedule(
+                            () -> attempt(event, timeout, attempts - 1),
+                            retryDelay.toMillis(),
+                            TimeUnit.MILLISECONDS);
         }
     }
 

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 class CoordinatorTest {
 
     private static final Duration TTL = Duration.ofSeconds(30);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final TimeSource time = new SystemTime();
     private final Waiter waiter = Waiter.sleeping(time);
@@ -114,6 +116,36 @@ class CoordinatorTest {
 
     private static Row row(int node, int group, String host, boolean primary) {
         return new Row(node, group, new NodeAddress(host, 5432), primary);
+    }
+
+    /// Records the type of each event that it tries to send. Every `after_promote` is lost.
+    private CoordinatorNotifier notifier(List<String> sent) {
+        return new CoordinatorNotifier(
+                group -> store(group, "a1", StoreNetwork.PERFECT),
+                (_, document, _) -> {
+                    sent.add(String.valueOf(document.get("type")));
+                    return sent.getLast().equals("after_promote") ? "connection refused" : null;
+                },
+                time,
+                RETRY_DELAY);
+    }
+
+    @Test
+    void aLostEventIsRetriedOnlyUntilTheNextOne() throws InterruptedException {
+        List<String> sent = new CopyOnWriteArrayList<>();
+        try (HaAgent c1 = member(0, "c1");
+                CoordinatorNotifier notifier = notifier(sent)) {
+            awaitPrimaries(c1);
+            notifier.enqueue(event(GroupEvent.Kind.AFTER_PROMOTE, 1, "a1"));
+            Eventually.await("the event is retried", () -> sent.size() > 1);
+
+            notifier.sendAndWait(event(GroupEvent.Kind.BEFORE_DEMOTE, 1, "a1"));
+
+            Eventually.holdsFor(
+                    "the coordinator is not told to resume queries",
+                    RETRY_DELAY.multipliedBy(3),
+                    () -> sent.getLast().equals("before_demote"));
+        }
     }
 
     @Test
