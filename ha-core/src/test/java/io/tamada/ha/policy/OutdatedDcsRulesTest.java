@@ -64,6 +64,16 @@ class OutdatedDcsRulesTest {
     }
 
     @Test
+    void a_standby_that_released_a_key_starts_at_once_for_the_election() {
+        Turn stopping = findsItsKey().turn();
+        stopping.after()
+                .standbyDown()
+                .turn()
+                .passes(Rule.RELEASE_STEPPING_DOWN)
+                .ends(Rule.START_STANDBY);
+    }
+
+    @Test
     void a_crashed_primary_does_not_start_when_a_peer_is_on_a_later_timeline() {
         findsItsKey()
                 .down(ControlData.State.IN_PRODUCTION)

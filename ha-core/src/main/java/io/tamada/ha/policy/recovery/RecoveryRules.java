@@ -11,6 +11,7 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.election.ElectionState;
+import io.tamada.ha.policy.election.OutdatedDcs;
 import io.tamada.ha.policy.leader.Handover;
 import io.tamada.ha.policy.leader.LeaderRules;
 import io.tamada.ha.policy.leader.LeaderState;
@@ -94,7 +95,11 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         RewindState.suspect(d);
         long since = down.releasedAtNanos() != null ? down.releasedAtNanos() : down.sinceNanos();
         MemberName leader = view.leaderName();
-        if ((leader == null || leader.equals(d.me())) && !d.hasElapsed(since, SUCCESSION)) {
+        // A standby that gave up an unverified lease is a candidate, and may be the only one.
+        boolean candidate =
+                down.why() == SteppingDown.Why.LEASE_LOST && !OutdatedDcs.isPrimaryData(stopped);
+        boolean waits = leader == null ? !candidate : leader.equals(d.me());
+        if (waits && !d.hasElapsed(since, SUCCESSION)) {
             return d.holdFor(SOON, Rule.WAIT_FOR_SUCCESSOR);
         }
         SteppingDown.end(d);

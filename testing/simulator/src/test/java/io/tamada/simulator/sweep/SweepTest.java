@@ -46,6 +46,7 @@ class SweepTest {
                 "three-members/priority-strict/150ms/primary-reboots/b-frozen/step-4./c/",
                 "three-members/quorum-strict/150ms/switchover/none-frozen/step-.*/b/",
                 "three-members/quorum/0ms/dcs-outage/none-frozen/step-.*/a/",
+                "reports/priority/150ms/dcs-outage/none-frozen/step-./c/",
                 "three-members/priority-strict/0ms/standby-stalls/none-frozen/step-.*/a/",
                 "voter-and-observers/quorum/150ms/dcs-outage/none-frozen/step-(19|2.)/c.d.e/"
             })
