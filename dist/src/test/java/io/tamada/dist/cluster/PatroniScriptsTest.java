@@ -118,30 +118,30 @@ class PatroniScriptsTest {
         first.start();
         cluster.awaitPrimary();
         second.start();
-        note(life, cluster, "creation");
+        note(life, cluster, "creation", first, second);
         cluster.configure(Map.of("postgresql", Map.of("parameters", Map.of("work_mem", "5MB"))));
-        note(life, cluster, "change");
+        note(life, cluster, "change", first, second);
         cluster.ctl("reload", Cluster.SCOPE, "--force");
-        note(life, cluster, "reload");
+        note(life, cluster, "reload", first, second);
         for (Member member : cluster.members()) {
             cluster.ctl("restart", Cluster.SCOPE, member.name(), "--force");
-            note(life, cluster, "restart of " + member.name());
+            note(life, cluster, "restart of " + member.name(), member);
         }
         cluster.switchOver(first, second);
-        note(life, cluster, "switchover");
+        note(life, cluster, "switchover", first, second);
         second.killPostmaster();
-        note(life, cluster, "crash");
+        note(life, cluster, "crash", second);
         cluster.ctl("reinit", Cluster.SCOPE, first.name(), "--force");
-        note(life, cluster, "reinit");
+        note(life, cluster, "reinit", first);
         first.killAgent();
         first.start();
-        note(life, cluster, "new agent");
+        note(life, cluster, "new agent", first);
         restartByHand(cluster, second);
         note(life, cluster, "by hand");
         second.stop();
         cluster.awaitPrimaryAmong(List.of(first));
         second.start();
-        note(life, cluster, "shutdown");
+        note(life, cluster, "shutdown", first, second);
 
         for (Member member : cluster.members()) {
             life.contexts().addAll(general(cluster, member.folder().resolve("contexts")));
@@ -168,7 +168,17 @@ class PatroniScriptsTest {
     }
 
     /// A step is over when the cluster has been healthy, and no script has run, for some cycles.
-    private static void note(Life life, Cluster cluster, String step) throws IOException {
+    ///
+    /// @param affected the members that must run a script first. Until they react, the DCS can
+    ///   still show the healthy state from before the step, such as the key of a killed agent.
+    private static void note(Life life, Cluster cluster, String step, Member... affected)
+            throws IOException {
+        for (Member member : affected) {
+            Eventually.await(
+                    "a script of " + member.name() + " in " + step,
+                    Cluster.TIMEOUT,
+                    () -> Files.size(member.folder().resolve("calls")) > 0);
+        }
         Eventually.await(
                 "the end of " + step,
                 Cluster.TIMEOUT,

@@ -7,6 +7,7 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.Host;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
+import io.tamada.testkit.Eventually;
 import io.tamada.testkit.cluster.PostgresCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +68,9 @@ class WithoutProcTest {
         String started = second.startTime();
         second.killAgent();
         second.start();
+        // The killed agent's key still shows a healthy member.
+        Eventually.await(
+                "the new agent", Cluster.TIMEOUT, () -> second.rest().status("/replica") == 200);
         Verdicts.awaitRecovery(cluster);
         assertThat(second.startTime()).isEqualTo(started);
 
