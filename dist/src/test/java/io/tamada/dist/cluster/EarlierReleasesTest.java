@@ -35,7 +35,7 @@ class EarlierReleasesTest {
 
     @Test
     void membersOfTheLatestReleaseAreUpgradedOneByOne() throws Exception {
-        membersAreUpgradedOneByOne("efcdcbed", "raft");
+        membersAreUpgradedOneByOne("688215eb", "raft");
     }
 
     @ParameterizedTest
@@ -45,11 +45,13 @@ class EarlierReleasesTest {
         "b232ac71, raft",
         "3d4569e0, raft",
         "a60fa198, raft",
+        "efcdcbed, raft",
         "dacf4e4, etcd",
         "b232ac71, etcd",
         "3d4569e0, etcd",
         "a60fa198, etcd",
-        "efcdcbed, etcd"
+        "efcdcbed, etcd",
+        "688215eb, etcd"
     })
     void membersAreUpgradedOneByOne(String commit, String dcs) throws Exception {
         Software old = Programs.release(commit);

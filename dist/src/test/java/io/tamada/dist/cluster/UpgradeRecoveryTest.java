@@ -144,7 +144,8 @@ class UpgradeRecoveryTest {
         "3d4569e0, --finish, new on 17",
         "3d4569e0, --rollback, old on 15",
         "a60fa198, --finish, new on 17",
-        "efcdcbed, --rollback, old on 15"
+        "efcdcbed, --rollback, old on 15",
+        "688215eb, --finish, new on 17"
     })
     void anUpgradeOfAnEarlierReleaseCanBeEnded(String commit, String option, String row)
             throws Exception {
