@@ -60,6 +60,8 @@ final class Epilogue {
                 this::cutTheLeaderOffWhileItRecovers,
                 this::wakeTheAgentBeforeItsServer,
                 this::holdUpTheWinner,
+                this::holdUpARequestForTheLease,
+                this::restoreAStandbyAndLoseTheLeader,
                 this::loseTheLeaderKey,
                 this::repairByHandDuringAPause,
                 this::promoteAStandbyByHand,
@@ -192,6 +194,52 @@ final class Epilogue {
             begin(new Fault.SlowNetwork(name, Duration.ofNanos(ttl / 30)), still / 2, ttl);
             begin(new Fault.Isolate(name, false), still + random().nextLong(ttl / 10), 2 * ttl);
             pass(3 * ttl);
+        }
+    }
+
+    /// A candidate's request for the lease arrives after another member has led, committed and
+    /// released the lease.
+    private void holdUpARequestForTheLease() {
+        Machine first = await(m -> m.postgres().isWritable());
+        Machine late = await(m -> m.postgres().isStreaming());
+        if (first == null || late == null) {
+            return;
+        }
+        Fault request = new Fault.LateWrite(late.name(), "leader", true);
+        begin(request, 0, 4 * ttl);
+        begin(new Fault.StopAgent(first.name()), 0, 5 * SECOND);
+        Machine second = await(m -> m != first && m.postgres().isWritable());
+        if (second != null) {
+            pass(random().nextLong(ttl / 2));
+            begin(new Fault.StopAgent(second.name()), 0, 2 * ttl);
+            begin(new Fault.PowerOff(first.name()), 0, 2 * ttl);
+            if (await(_ -> world.store().value("leader") == null) != null) {
+                begin(request, 0, 0);
+            }
+            pass(2 * ttl);
+        }
+    }
+
+    /// A standby's data is replaced with a backup, by a reinit or behind its agent's back. The
+    /// leader is lost before that standby has caught up.
+    private void restoreAStandbyAndLoseTheLeader() {
+        Machine leader = await(m -> m.postgres().isWritable());
+        Machine standby = await(m -> m.postgres().isStreaming());
+        if (leader == null || standby == null) {
+            return;
+        }
+        String name = standby.name();
+        begin(new Fault.BackUpData(name), 0, 0);
+        pass(SECOND + random().nextLong(ttl));
+        begin(
+                random().nextBoolean()
+                        ? new Fault.Reinitialize(name)
+                        : new Fault.RestoreData(name, true),
+                0,
+                ttl / 2);
+        if (await(m -> m == standby && !m.postgres().isStreaming()) != null) {
+            begin(new Fault.PowerOff(leader.name()), random().nextLong(ttl / 2), 3 * ttl);
+            pass(3 * ttl + ttl / 2);
         }
     }
 

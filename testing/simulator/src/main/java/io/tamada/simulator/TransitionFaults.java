@@ -5,6 +5,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.fault.FaultPlan;
+import io.tamada.simulator.world.LateWrites;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.World;
 import java.util.EnumSet;
@@ -105,6 +106,11 @@ final class TransitionFaults {
             // The last victim returns just too late to meet this one. Faults do not nest, so the
             // end of a second occurrence ends the first.
             inject(earlier, delay + SECOND, 0);
+        }
+        if (random().nextInt(4) == 0) {
+            // The write of this step, or of the next one that has any.
+            Fault late = new Fault.LateWrite(member, LateWrites.ANY_KEY, random().nextBoolean());
+            inject(late, 0, random().nextLong(4 * ttl));
         }
         Fault fault = fault(member);
         previous = fault;

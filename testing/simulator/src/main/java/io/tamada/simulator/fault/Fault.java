@@ -159,4 +159,18 @@ public sealed interface Fault {
 
     /// A long query holds up the replay of a standby, which still receives and confirms WAL.
     record RunReport(String machine) implements Fault {}
+
+    /// The host's next write of this key times out, and is applied when the fault ends.
+    ///
+    /// @param stallsLink whether the host cannot reach the DCS in between
+    record LateWrite(String machine, String key, boolean stallsLink) implements Fault {}
+
+    /// A base backup of the host's data is taken. Its next clone restores that instead.
+    record BackUpData(String machine) implements Fault {}
+
+    /// A standby is stopped with its agent, and its data is replaced with the backup. Both start
+    /// again when the fault ends.
+    ///
+    /// @param labeled whether the copy has a `backup_label`, which a disk snapshot has not
+    record RestoreData(String machine, boolean labeled) implements Fault {}
 }

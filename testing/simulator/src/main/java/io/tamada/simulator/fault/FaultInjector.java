@@ -162,6 +162,10 @@ public final class FaultInjector {
             case Fault.Reinitialize(String name) -> operators.reinitialize(machine(name));
             case Fault.Configure(String setting, Object value) ->
                     operators.configure(setting, value);
+            case Fault.LateWrite(String name, String key, boolean stallsLink) ->
+                    world.lateWrites().hold(name, key, stallsLink);
+            case Fault.BackUpData(String name) -> machine(name).postgres().backUp();
+            case Fault.RestoreData(String name, boolean labeled) -> restore(machine(name), labeled);
             case Fault.RemoveMember(String name) -> remove(name);
             case Fault.AddMember(String name) -> {
                 machine(name).putIntoService();
@@ -187,6 +191,14 @@ public final class FaultInjector {
             case Fault.HangPromotion(String name) ->
                     machine(name).postgres().obstruct(Obstruction.PROMOTION_HANGS, on);
             default -> throw new IllegalArgumentException(fault.toString());
+        }
+    }
+
+    private void restore(Machine standby, boolean labeled) {
+        if (standby.postgres().isStreaming()) {
+            standby.postgres().crash();
+            standby.powerOff();
+            standby.postgres().restoreBackup(labeled);
         }
     }
 
@@ -217,6 +229,9 @@ public final class FaultInjector {
                 up(name);
             }
             case Fault.PowerOff(String name) -> powerOn(name);
+            case Fault.RestoreData(String name, _) -> powerOn(name);
+            case Fault.LateWrite(String name, String key, _) ->
+                    world.lateWrites().deliver(name, key);
             case Fault.FreezeAgent(String name) -> {
                 AgentProcess agent = machine(name).agent();
                 if (agent != null && !machine(name).isFrozen()) {
@@ -257,6 +272,7 @@ public final class FaultInjector {
             case Fault.CrashPostgres _,
                     Fault.SmartShutdown _,
                     Fault.BackUpStore _,
+                    Fault.BackUpData _,
                     Fault.RestoreStore _,
                     Fault.OverrideSyncNames _,
                     Fault.RemoveLog _,
@@ -328,6 +344,7 @@ public final class FaultInjector {
         world.note("fault", "healed", () -> "all faults");
         world.network().heal();
         world.store().silence(false);
+        world.lateWrites().deliverAll();
         keptDown.clear();
         removals.clear();
         for (Machine m : world.machines()) {
@@ -341,6 +358,7 @@ public final class FaultInjector {
                 m.postgres().obstruct(obstruction, false);
             }
             m.postgres().slowDown(0);
+            m.postgres().discardBackup();
             AgentProcess agent = m.agent();
             if (agent != null && agent.process().isFrozen()) {
                 agent.process().thaw();

@@ -1,6 +1,7 @@
 package io.tamada.simulator.fault;
 
 import io.tamada.simulator.fault.Fault.Direction;
+import io.tamada.simulator.world.LateWrites;
 import io.tamada.simulator.world.Network;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,16 @@ public final class FaultPlan {
     public record Entry(long atNanos, long lastsNanos, Fault fault) {}
 
     private static final long SECOND = 1_000_000_000L;
+
+    private static final List<String> WRITTEN_KEYS =
+            List.of(
+                    "leader",
+                    "status",
+                    "sync",
+                    "history",
+                    "failsafe",
+                    "failover",
+                    LateWrites.ANY_KEY);
 
     private final List<String> machines;
     private final SplittableRandom random;
@@ -77,8 +88,23 @@ public final class FaultPlan {
                             seconds * SECOND,
                             new Fault.RunReport(machines.get(own.nextInt(machines.size())))));
         }
+        if (own.nextInt(3) == 0) {
+            FaultPlan late = new FaultPlan(machines, scope, own);
+            for (String machine : machines) {
+                entries.add(
+                        new Entry(
+                                entries.getFirst().atNanos(),
+                                late.duration(),
+                                late.lateWrite(machine)));
+            }
+        }
         entries.sort(Comparator.comparingLong(Entry::atNanos));
         return entries;
+    }
+
+    private Fault lateWrite(String machine) {
+        String key = WRITTEN_KEYS.get(random.nextInt(WRITTEN_KEYS.size()));
+        return new Fault.LateWrite(machine, key, random.nextBoolean());
     }
 
     private List<Entry> obstructions(int seconds) {

@@ -43,6 +43,7 @@ public final class PostgresServer {
     private final World world;
     private final Machine machine;
     private @Nullable DataDirectory data;
+    private @Nullable DataDirectory backup;
     private Phase phase = Phase.DOWN;
     private boolean primaryBefore;
     private long phaseSince;
@@ -290,6 +291,32 @@ public final class PostgresServer {
         if (data != null) {
             data.removeLog();
         }
+    }
+
+    /// Takes a base backup of a running server.
+    public void backUp() {
+        if (data != null && (phase == Phase.STANDBY || phase == Phase.PRIMARY)) {
+            backup = new DataDirectory(data);
+            backup.standbySignal = true;
+        }
+    }
+
+    public void discardBackup() {
+        backup = null;
+    }
+
+    /// Replaces the data of a stopped server with the backup, which is used up.
+    ///
+    /// @param labeled false for a snapshot of the stopped standby's disk
+    /// @return false if there is no backup
+    public boolean restoreBackup(boolean labeled) {
+        if (backup == null) {
+            return false;
+        }
+        backup.backupLabel = labeled;
+        data = backup;
+        backup = null;
+        return true;
     }
 
     void install(@Nullable DataDirectory made) {
@@ -551,6 +578,9 @@ public final class PostgresServer {
 
     void forget(Replication r) {
         followers.remove(r);
+        if (data != null) {
+            Slots.confirm(data, r);
+        }
         confirmedMore();
         tellAgent();
     }

@@ -256,6 +256,9 @@ final class PostgresTasks {
         progress.state(PostgresState.CREATING_REPLICA);
         server.removeData(reason);
         takeTime(SECONDS, 10 * SECONDS);
+        if (server.restoreBackup(true)) {
+            return TaskResult.success();
+        }
         PostgresServer from = reachable(source);
         long walStart = 0;
         if (from != null) {

@@ -30,14 +30,18 @@ final class Slots {
 
     static Map<String, SlotFacts> of(PostgresServer server) {
         DataDirectory data = server.data();
-        for (Replication r : server.followers()) {
-            data.slots.computeIfPresent(
-                    SlotNames.of(MemberName.of(r.standbyName())), (_, _) -> Lsn.of(r.confirmed()));
-        }
+        server.followers().forEach(r -> confirm(data, r));
+
         Map<String, SlotFacts> facts = new TreeMap<>();
         data.slots.forEach((name, position) ->
                 facts.put(name, SlotFacts.physical(isActive(server, name), position)));
         return facts;
+    }
+
+    /// A slot keeps the last flush position that its standby has reported.
+    static void confirm(DataDirectory data, Replication r) {
+        data.slots.computeIfPresent(
+                SlotNames.of(MemberName.of(r.standbyName())), (_, _) -> Lsn.of(r.confirmed()));
     }
 
     private static boolean isActive(PostgresServer server, String slot) {

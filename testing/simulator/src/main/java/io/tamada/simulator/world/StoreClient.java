@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One process's connection to the [StoreServer], over the simulated network.
 ///
-/// A call is one request and one response. Either may be lost, so an applied write may time out.
+/// A call is one request and one response. Either may be lost, so an applied write may time out. A
+/// write may also be [applied long after its timeout][LateWrites].
 public final class StoreClient implements KeyValueStore {
 
     private static final DcsCapabilities CAPABILITIES =
@@ -48,38 +49,37 @@ public final class StoreClient implements KeyValueStore {
         return CAPABILITIES;
     }
 
-    private <T> @Nullable T ask(Supplier<T> operation, Deadline by) throws InterruptedException {
+    /// @param key the key that the request writes; null for none
+    private <T> @Nullable T ask(@Nullable String key, Supplier<T> operation, Deadline by)
+            throws InterruptedException {
         Reply<T> reply = new Reply<>(world.scheduler());
         String me = machine.name();
-        world.network()
-                .send(
-                        me,
-                        Network.STORE,
-                        () -> {
-                            if (!world.store().isSilent()) {
-                                T result = operation.get();
-                                world.network()
-                                        .send(Network.STORE, me, () -> reply.complete(result));
-                            }
-                        });
+        Runnable request =
+                () -> {
+                    if (!world.store().isSilent()) {
+                        T result = operation.get();
+                        world.network().send(Network.STORE, me, () -> reply.complete(result));
+                    }
+                };
+        world.network().send(me, Network.STORE, () -> world.lateWrites().arrives(me, key, request));
         return reply.await(machine.clock().worldNanosAt(by.atNanos()));
     }
 
-    private WriteResult write(Supplier<WriteResult> operation, Deadline by)
+    private WriteResult write(@Nullable String key, Supplier<WriteResult> operation, Deadline by)
             throws InterruptedException {
-        WriteResult result = ask(operation, by);
+        WriteResult result = ask(key, operation, by);
         return result == null ? new WriteResult.Unknown("request timed out") : result;
     }
 
     private SessionResult session(Supplier<SessionResult> operation, Deadline by)
             throws InterruptedException {
-        SessionResult result = ask(operation, by);
+        SessionResult result = ask(null, operation, by);
         return result == null ? new SessionResult.Unknown("request timed out") : result;
     }
 
     @Override
     public Range range(Deadline by) throws InterruptedException {
-        Range result = ask(() -> new Range.Seen(world.store().range()), by);
+        Range result = ask(null, () -> new Range.Seen(world.store().range()), by);
         return result == null ? new Range.Unknown("request timed out") : result;
     }
 
@@ -87,24 +87,24 @@ public final class StoreClient implements KeyValueStore {
     public WriteResult put(
             String key, String value, Precondition when, @Nullable Session session, Deadline by)
             throws InterruptedException {
-        return write(() -> world.store().put(key, value, when, session), by);
+        return write(key, () -> world.store().put(key, value, when, session), by);
     }
 
     @Override
     public WriteResult remove(String key, Precondition when, Deadline by)
             throws InterruptedException {
-        return write(() -> world.store().remove(key, when), by);
+        return write(key, () -> world.store().remove(key, when), by);
     }
 
     @Override
     public WriteResult removeOwned(String key, Session session, Deadline by)
             throws InterruptedException {
-        return write(() -> world.store().removeOwned(key, session), by);
+        return write(key, () -> world.store().removeOwned(key, session), by);
     }
 
     @Override
     public WriteResult removeAll(Deadline by) throws InterruptedException {
-        return write(() -> world.store().removeAll(), by);
+        return write(null, () -> world.store().removeAll(), by);
     }
 
     @Override

@@ -24,6 +24,7 @@ public final class World {
     private boolean localCommits;
     private boolean rewindsFail = true;
     private final StoreServer store;
+    private final LateWrites lateWrites = new LateWrites();
     private final Map<String, Machine> machines = new TreeMap<>();
     private final SourceCluster source = new SourceCluster(this);
     private final boolean guarded;
@@ -60,6 +61,10 @@ public final class World {
 
     public StoreServer store() {
         return store;
+    }
+
+    public LateWrites lateWrites() {
+        return lateWrites;
     }
 
     /// The current contents of the DCS.
