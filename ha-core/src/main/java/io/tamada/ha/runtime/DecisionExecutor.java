@@ -175,6 +175,13 @@ final class DecisionExecutor {
                         .acquire(
                                 new LeaseRequest(seen.me().name(), ttl, mode),
                                 observer.deadlines().acquisition(seen.settings()));
+        if (result instanceof LeaseResult.Granted
+                && seen.postgres() instanceof LocalPostgres.Standby
+                && observer.isViewStale(context.time().nanos())) {
+            // A lease that began and expired since the election may have left no trace in the DCS.
+            context.keeper().abandon();
+            return new LeaseResult.Unknown("granted more than one ttl after the DCS was read");
+        }
         if (result instanceof LeaseResult.Granted(LeaseGrant grant)) {
             observer.updateView(view -> ViewUpdate.leading(view, grant));
             WatchdogController.extend(context.watchdog(), observer.authority());

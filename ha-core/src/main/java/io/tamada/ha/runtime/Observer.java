@@ -194,10 +194,13 @@ final class Observer {
     /// The host may have been suspended since it read the DCS. Within one ttl another member's
     /// lease may have begun and expired, so an older view of the leader key proves nothing.
     private void discardStaleView(long now) {
-        if (store instanceof StoreAnswer.Seen
-                && now - lastViewNanos > settings.timings().ttl().toNanos()) {
+        if (store instanceof StoreAnswer.Seen && isViewStale(now)) {
             store = new StoreAnswer.Silent("the last response is older than ttl");
         }
+    }
+
+    boolean isViewStale(long now) {
+        return now - lastViewNanos > settings.timings().ttl().toNanos();
     }
 
     /// Forces a new probe after an action on PostgreSQL.

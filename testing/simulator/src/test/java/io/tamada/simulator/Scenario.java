@@ -163,6 +163,10 @@ final class Scenario {
                         "{\"leader\":\"%s\",\"site\":\"%s\"}".formatted(primary(), site));
     }
 
+    boolean holdsWriteOf(String member) {
+        return world.lateWrites().holdsWriteOf(member);
+    }
+
     void loseWatchdog(String member) {
         machine(member).guard().lose();
     }

@@ -99,11 +99,16 @@ public final class Timelines {
         return last == null ? 0 : last.timeline().value();
     }
 
-    /// Whether `/status` was written at or after the election that led to this timeline. It then
-    /// does not come from a backup that predates the promotion.
-    static boolean isAnnounced(ClusterView view, int timeline) {
-        return timeline > 0
-                && timeline <= Math.max(reserved(view), view.status().lineage().timeline());
+    /// Whether the DCS was written at or after the election that led to this timeline. It then does
+    /// not come from a backup that predates the promotion.
+    public static boolean isAnnounced(ClusterView view, int timeline) {
+        return timeline > 0 && timeline <= latest(view);
+    }
+
+    /// Returns the highest number that the DCS shows as used or reserved.
+    private static int latest(ClusterView view) {
+        return Math.max(
+                view.timeline(), Math.max(reserved(view), view.status().lineage().timeline()));
     }
 
     /// Whether a member is known to have WAL that is not part of the leader's history.

@@ -8,6 +8,7 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.port.PostgresTask;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,11 @@ public record LeaseRules(DecisionContext d, ClusterView view) {
     }
 
     /// The key has this member's name from before an agent restart, or from a lease that has
-    /// expired locally. It is left to expire while the member steps down.
+    /// expired locally. It is left to expire while the member steps down. A promotion must not
+    /// continue under another grant than that of its election.
     private boolean mayRegain() {
-        return d.memory.steppingDown == null && !d.seen.memory().bootstrap().isRunning();
+        return d.memory.steppingDown == null
+                && !d.seen.runs(PostgresTask.Promote.class)
+                && !d.seen.memory().bootstrap().isRunning();
     }
 }

@@ -66,10 +66,14 @@ public record LeaseState(
         lasts(d, s.consentUntilNanos, VanishedLease.grace(d, view));
     }
 
-    /// This member is about to acquire the key without an election.
+    /// This member is about to acquire the key without an election. Only a server that has accepted
+    /// writes throughout keeps its trust. For any other, the key may come from a request that timed
+    /// out, and that the DCS applied after another member had led.
     public static void takes(DecisionContext d) {
         Long trusted = d.memory.lease.trustedNanos;
-        if (trusted == null || d.hasElapsed(trusted, d.ttl())) {
+        if (!d.seen.postgres().mayAcceptWrites()
+                || trusted == null
+                || d.hasElapsed(trusted, d.ttl())) {
             verified(d, null, d.seen.now());
         }
     }

@@ -1,11 +1,13 @@
 package io.tamada.ha.policy.lease;
 
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
@@ -15,6 +17,7 @@ import io.tamada.ha.policy.election.ElectionState;
 import io.tamada.ha.policy.election.LivePeers;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.OutdatedDcs;
+import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.leader.LeaderRules;
 import io.tamada.ha.policy.leader.SteppingDown;
 import java.time.Duration;
@@ -22,11 +25,15 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Verifies a lease that was acquired without an election against the other members, before the
-/// server accepts writes under it. A leader key with this member's name proves only that it was the
-/// leader when the key was written; the DCS may have been restored since.
+/// Decides whether a new lease may be used.
 ///
-/// A lease from an election is valid only if no other member has led since the race was decided.
+/// A standby is promoted only under the grant that its own election received, and only if no other
+/// member has led since that election read the DCS. It gives back a key that it holds in any other
+/// way, and runs again.
+///
+/// The data of a primary may go on without an election, once the DCS and the other members show no
+/// later leader. A leader key with this member's name proves little: the DCS may have been
+/// restored, or may have applied a request long after it was sent.
 public record LeaseVerification(DecisionContext d, ClusterView view) {
 
     private static final Duration SOON = Duration.ofMillis(200);
@@ -42,14 +49,19 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         }
         LocalPostgres postgres = d.seen.postgres();
         boolean primary = postgres.mayAcceptWrites() || OutdatedDcs.isPrimaryData(postgres);
-        if (d.standbyCluster() || !d.permits(Rule.SUPERSEDED)) {
+        if (d.standbyCluster() || (d.paused() && primary)) {
             LeaseState.trust(d);
             return null;
         }
         if (!primary || Origins.isUnauthorized(d.seen)) {
-            // A previous agent may have requested a promotion, which cannot be cancelled.
-            return giveUp(Rule.RELEASE_FOR_ELECTION);
+            return d.paused() || hasRequestedNoPromotion()
+                    ? d.release(Rule.RELEASE_FOR_ELECTION, null)
+                    : giveUp(Rule.RELEASE_FOR_ELECTION);
         }
+        if (!postgres.isUp() && showsLaterLeader()) {
+            return giveUp(Rule.SUPERSEDED, "another member has led since this server stopped");
+        }
+
         Collection<Peer> peers = Candidates.members(d.me(), view).values();
         Decision question = d.askMissing(Rule.ASK_PEERS, peers);
         if (question != null) {
@@ -69,6 +81,23 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         }
         LeaseState.trust(d);
         return null;
+    }
+
+    /// A request for a promotion cannot be cancelled, so a standby that may have one is stopped. It
+    /// has none if this agent has seen the last lease end, and has reserved no timeline since.
+    private boolean hasRequestedNoPromotion() {
+        ClusterStatus.Reservation last = view.status().reservation();
+        return d.seen.postgres() instanceof LocalPostgres.Standby
+                && d.memory.election.generation() != null
+                && (last == null || !last.member().equals(d.me()));
+    }
+
+    /// Patroni reserves no timeline, but claims `/sync` before its promotion.
+    private boolean showsLaterLeader() {
+        Timeline mine = d.seen.postgres().timeline();
+        SyncState sync = view.sync().value();
+        return (mine != null && Timelines.isAnnounced(view, mine.value() + 1))
+                || (sync.isActive() && !sync.isLeader(d.me()));
     }
 
     private Decision giveUp(Rule rule, Object... details) {

@@ -1,0 +1,73 @@
+package io.tamada.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.policy.Rule;
+import io.tamada.simulator.fault.Fault;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// A write to the DCS times out, and is applied after the cluster has moved on.
+class LateWritesTest {
+
+    private final Scenario s =
+            Scenario.of(
+                    Variant.PRODUCTION,
+                    Scenario.setup(
+                            List.of("a", "b", "c"),
+                            Map.of("synchronous_mode", "quorum", "synchronous_mode_strict", true),
+                            Map.of(),
+                            true));
+
+    private void awaitCommit() {
+        long before = s.acknowledged();
+        s.await("a commit", () -> s.acknowledged() > before);
+    }
+
+    /// Both standbys win the election, and their requests for the lease are held back.
+    private void holdBothRequests(Fault ofB, Fault ofC) {
+        s.writeEvery(Duration.ofMillis(100));
+        s.pass(Duration.ofSeconds(25));
+        s.happens(ofB, ofC);
+        s.happensFor(Duration.ofSeconds(4), new Fault.StopAgent("a"));
+        s.await("both requests", () -> s.holdsWriteOf("b") && s.holdsWriteOf("c"));
+    }
+
+    @Test
+    void aStandbyGivesBackAKeyThatItGetsAfterAnotherMemberHasLed() {
+        Fault early = new Fault.LateWrite("b", "leader", true);
+        Fault late = new Fault.LateWrite("c", "leader", true);
+        holdBothRequests(early, late);
+        s.ends(early);
+        s.await("the promotion of b", () -> s.postgres("b").isWritable());
+        awaitCommit();
+        s.happens(new Fault.CutFromStore("a", Fault.Direction.BOTH), new Fault.StopAgent("b"));
+        s.await("the release", () -> s.leaseHolder() == null);
+
+        s.ends(late);
+        s.passTtls(2);
+
+        assertThat(s.broken()).isEmpty();
+        assertThat(s.decisions("c", Rule.RELEASE_FOR_ELECTION)).hasSize(1);
+        assertThat(s.recovers()).isTrue();
+        assertThat(s.broken()).isEmpty();
+    }
+
+    @Test
+    void aStandbyThatGetsTheKeyLateRunsAgainWithoutARestart() {
+        Fault late = new Fault.LateWrite("b", "leader", true);
+        holdBothRequests(late, new Fault.LateWrite("c", "leader", true));
+        s.happens(new Fault.PowerOff("a"));
+        s.awaitDecision("b", Rule.LOST_RACE);
+        long starts = s.postgres("b").starts();
+
+        s.ends(late);
+        s.await("the promotion of b", () -> s.postgres("b").isWritable());
+
+        assertThat(s.decisions("b", Rule.RELEASE_FOR_ELECTION)).hasSize(1);
+        assertThat(s.postgres("b").starts()).isEqualTo(starts);
+        assertThat(s.broken()).isEmpty();
+    }
+}
