@@ -13,7 +13,9 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.model.WalHistory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -171,8 +173,10 @@ public record Eligibility(
                             : null;
             case DIVERGED ->
                     history
-                                    && (hasDiverged(view.history(), on, a.position())
-                                            || isSkipped(on))
+                                    && hasLeft(
+                                            WalHistory.of(view.history(), view.timeline()),
+                                            on,
+                                            a.position())
                                     && !leavesOnlyUnusedTimelines(on)
                             ? "has WAL on timeline "
                                     + on
@@ -180,12 +184,6 @@ public record Eligibility(
                             : null;
             case UNREACHABLE -> null;
         };
-    }
-
-    /// Whether the latest promotion has passed over this timeline.
-    private boolean isSkipped(int on) {
-        TimelineHistory history = view.history();
-        return history != null && on >= history.current().value() && on < view.timeline();
     }
 
     private boolean leavesOnlyUnusedTimelines(int on) {
@@ -218,14 +216,14 @@ public record Eligibility(
     ///
     /// @param timeline 0 if unknown
     public static boolean hasDiverged(@Nullable TimelineHistory history, int timeline, Lsn at) {
-        if (history == null || timeline == 0) {
-            return false;
-        }
-        for (TimelineHistory.Switch end : history.switches()) {
-            if (end.parent().value() >= timeline) {
-                return end.parent().value() > timeline || at.isAfter(end.at());
-            }
-        }
-        return false;
+        return hasLeft(WalHistory.of(history, 0), timeline, at);
+    }
+
+    /// A timeline that a shortened history no longer lists counts as diverged.
+    private static boolean hasLeft(WalHistory cluster, int timeline, Lsn at) {
+        WalHistory member =
+                WalHistory.of(Lineage.UNKNOWN, timeline == 0 ? null : Timeline.of(timeline), at);
+        return cluster.isLaterThan(member)
+                && member.relationTo(cluster) != WalHistory.Relation.CONTAINED;
     }
 }

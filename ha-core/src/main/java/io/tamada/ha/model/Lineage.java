@@ -31,11 +31,6 @@ public record Lineage(List<Promotion> promotions) {
     ///   record of the timeline; 0 if unknown
     public record Promotion(Timeline timeline, Lsn at, long id) {
 
-        private boolean conflictsWith(Promotion other) {
-            return timeline.equals(other.timeline)
-                    && (!at.equals(other.at) || (id != 0 && other.id != 0 && id != other.id));
-        }
-
         @Override
         public String toString() {
             return timeline + "@" + at + (id == 0 ? "" : "#" + id);
@@ -86,14 +81,8 @@ public record Lineage(List<Promotion> promotions) {
     /// Whether a timeline number stands for different promotions in the two lineages. PostgreSQL
     /// and `pg_rewind` may not notice this.
     public boolean conflictsWith(Lineage other) {
-        for (Promotion theirs : other.promotions) {
-            for (Promotion ours : promotions) {
-                if (ours.conflictsWith(theirs)) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return WalHistory.of(this, null).relationTo(WalHistory.of(other, null))
+                == WalHistory.Relation.SAME_NUMBER_OTHER_PROMOTION;
     }
 
     /// Whether the other server is known to have WAL that is not part of this history. A later
@@ -101,19 +90,10 @@ public record Lineage(List<Promotion> promotions) {
     ///
     /// @param otherEnd the end of its WAL; null if unknown
     public boolean excludes(Lineage other, @Nullable Lsn otherEnd) {
-        if (conflictsWith(other)) {
-            return true;
-        }
-        if (!isKnown() || !other.isKnown() || other.timeline() >= timeline()) {
-            return false;
-        }
-        Timeline theirs = other.promotions.getLast().timeline();
-        for (int i = 0; i < promotions.size() - 1; i++) {
-            if (promotions.get(i).timeline().equals(theirs)) {
-                return otherEnd != null && otherEnd.isAfter(promotions.get(i + 1).at());
-            }
-        }
-        return theirs.isAfter(promotions.getFirst().timeline());
+        WalHistory.Relation relation =
+                WalHistory.of(other, otherEnd).relationTo(WalHistory.of(this, null));
+        return relation == WalHistory.Relation.SAME_NUMBER_OTHER_PROMOTION
+                || (relation == WalHistory.Relation.FORKED && other.timeline() < timeline());
     }
 
     /// Returns the published form, such as `1@0/0 3@0/3000148#851612345678901`.

@@ -10,6 +10,8 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.WalHistory;
+import io.tamada.ha.model.WalHistory.Relation;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.LeaseMargins;
@@ -111,18 +113,18 @@ public final class Timelines {
                 view.timeline(), Math.max(reserved(view), view.status().lineage().timeline()));
     }
 
-    /// Whether a member is known to have WAL that is not part of the leader's history.
+    /// Returns how a member's WAL relates to the history in the leader's member key.
     ///
     /// @param end the end of its WAL; null if unknown
-    public static boolean isOffLeadersBranch(ClusterView view, Lineage lineage, @Nullable Lsn end) {
-        return ofLeader(view).excludes(lineage, end);
+    public static Relation relationToLeader(ClusterView view, Lineage lineage, @Nullable Lsn end) {
+        return WalHistory.of(lineage, end).relationTo(WalHistory.of(ofLeader(view), null));
     }
 
     /// Whether the leader's lineage proves that it has all WAL of this standby. That saves two
-    /// logins to the leader, which commits may be waiting for.
+    /// logins to the leader, which commits may be waiting for. On the leader's own timeline, the
+    /// same promotion is the proof.
     public static boolean isOnLeadersBranch(
             ClusterView view, Lineage mine, LocalPostgres.Standby standby) {
-        Lineage leaders = ofLeader(view);
         if (!mine.isKnown()
                 || standby.isReplayingOwn()
                 || mine.timeline() != number(standby.timeline())) {
@@ -130,8 +132,8 @@ public final class Timelines {
         }
         Lineage.Promotion last = mine.promotions().getLast();
         return (last.id() != 0 || last.timeline().equals(Timeline.FIRST))
-                && leaders.promotions().contains(last)
-                && !leaders.excludes(mine, standby.position());
+                && ofLeader(view).promotions().contains(last)
+                && !relationToLeader(view, mine, standby.position()).isDiverged();
     }
 
     /// Whether the local data and the leader's use one timeline number for different promotions.
@@ -140,7 +142,14 @@ public final class Timelines {
     public static boolean conflictsWithLeader(Observation seen) {
         return seen.store() instanceof StoreAnswer.Seen(ClusterView view)
                 && !view.leader().isHeldBy(seen.me().name())
-                && ofLeader(view).conflictsWith(seen.data().lineage());
+                && relationToLeader(view, seen.data().lineage(), null)
+                        == Relation.SAME_NUMBER_OTHER_PROMOTION;
+    }
+
+    /// Whether both timelines are known, and the first is the later one.
+    public static boolean isLater(@Nullable Timeline one, @Nullable Timeline other) {
+        return WalHistory.of(Lineage.UNKNOWN, one, null)
+                .isLaterThan(WalHistory.of(Lineage.UNKNOWN, other, null));
     }
 
     private static Lineage ofLeader(ClusterView view) {

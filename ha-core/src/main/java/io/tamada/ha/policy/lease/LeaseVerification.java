@@ -110,7 +110,7 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         Timeline mine = d.seen.postgres().timeline();
         for (Peer peer : peers) {
             Timeline theirs = timeline(peer.name());
-            if (mine != null && theirs != null && theirs.isAfter(mine)) {
+            if (Timelines.isLater(theirs, mine)) {
                 return "%s is on timeline %s, the local timeline is %s"
                         .formatted(peer.name(), theirs, mine);
             }

@@ -225,9 +225,9 @@ public final class Problems {
     /// wrong.
     static boolean isOnLaterTimeline(Observation seen) {
         MemberStatus leader = seen.viewOrEmpty().leaderMember();
-        Timeline theirs = leader == null || !leader.isPrimary() ? null : leader.timeline();
-        Timeline mine = seen.postgres().timeline();
-        return theirs != null && mine != null && mine.isAfter(theirs);
+        return leader != null
+                && leader.isPrimary()
+                && Timelines.isLater(seen.postgres().timeline(), leader.timeline());
     }
 
     private static String obstacle(MemberSettings me) {

@@ -4,7 +4,6 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
@@ -161,7 +160,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         // that: a
         // diverged standby receives the rest of its timeline again and again.
         boolean elsewhere =
-                Timelines.isOffLeadersBranch(view, d.seen.data().lineage(), standby.position());
+                Timelines.relationToLeader(view, d.seen.data().lineage(), standby.position())
+                        .isDiverged();
         if ((standby.isStreaming() && !elsewhere) || d.memory.rewind.isOpen()) {
             return;
         }
@@ -243,8 +243,6 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     }
 
     private static boolean isOnNewerTimeline(@Nullable MemberStatus member, LocalPostgres local) {
-        Timeline theirs = member == null ? null : member.timeline();
-        Timeline mine = local.timeline();
-        return theirs != null && mine != null && theirs.isAfter(mine);
+        return member != null && Timelines.isLater(member.timeline(), local.timeline());
     }
 }

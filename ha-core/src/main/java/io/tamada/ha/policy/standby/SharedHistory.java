@@ -51,8 +51,9 @@ public final class SharedHistory {
                         || (d.memory.rewind.isPending()
                                 && d.seen.recoveryConflict()
                                 && d.seen.postgres() instanceof LocalPostgres.Standby standby
-                                && Timelines.isOffLeadersBranch(
-                                        view, d.seen.data().lineage(), standby.position())));
+                                && Timelines.relationToLeader(
+                                                view, d.seen.data().lineage(), standby.position())
+                                        .isDiverged()));
     }
 
     /// Whether a comparison or a repair must precede a stream from this upstream.

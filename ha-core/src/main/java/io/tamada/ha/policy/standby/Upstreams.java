@@ -57,7 +57,7 @@ public final class Upstreams {
     /// Whether the member would send WAL or files of another branch. Earlier releases publish no
     /// lineage, and show this only in their alarm.
     private static boolean hasDiverged(ClusterView view, MemberStatus member) {
-        return Timelines.isOffLeadersBranch(view, member.lineage(), member.position())
+        return Timelines.relationToLeader(view, member.lineage(), member.position()).isDiverged()
                 || (member.isRunning()
                         && member.alarms().stream().anyMatch(a -> a.is(AlarmCode.DATA_DIVERGED)));
     }
