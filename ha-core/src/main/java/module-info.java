@@ -16,6 +16,7 @@ module io.tamada.ha {
     exports io.tamada.ha.policy.bootstrap to
             io.tamada.dcs;
     exports io.tamada.ha.policy.election to
+            io.tamada.client,
             io.tamada.dcs;
     exports io.tamada.ha.policy.leader to
             io.tamada.dcs;

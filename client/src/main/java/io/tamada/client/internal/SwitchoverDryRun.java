@@ -11,15 +11,16 @@ import io.tamada.ha.limits.Sizes;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.policy.election.Ballot;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates each precondition that the leader checks for a switchover.
@@ -51,12 +52,17 @@ record SwitchoverDryRun(
         List<Verdict> found = new ArrayList<>();
         leader(found);
         Eligibility rules = rules();
-        List<MemberFacts> fit = new ArrayList<>();
+        Map<MemberName, MemberFacts> byName = new HashMap<>();
+        others.forEach(each -> byName.put(each.member().name(), each));
+        Ballot ballot =
+                Ballot.succession(
+                        rules,
+                        byName.keySet(),
+                        name -> Objects.requireNonNull(byName.get(name)).report().answer(),
+                        Set.of());
         for (MemberFacts each : others) {
-            Verdict verdict = successor(each, rules);
-            if (verdict.isOk()) {
-                fit.add(each);
-            }
+            Verdict verdict = successor(each, ballot.objections(each.member().name()), rules);
+
             found.add(
                     verdict.isOk() || candidate != null
                             ? verdict
@@ -66,12 +72,8 @@ record SwitchoverDryRun(
                                     verdict.advice()));
         }
         poolers(found);
-        Optional<MemberFacts> best =
-                fit.stream()
-                        .min(
-                                Comparator.comparing(
-                                        f -> (PeerAnswer.Answered) f.report().answer(),
-                                        Eligibility.BEST_FIRST));
+        Optional<MemberFacts> best = ballot.candidates().stream().findFirst().map(byName::get);
+
         if (best.isEmpty() && candidate == null) {
             found.add(
                     Verdict.problem(
@@ -133,10 +135,9 @@ record SwitchoverDryRun(
                         leader.member().lineage());
     }
 
-    /// Checks a candidate, and returns the first reason why it is not eligible.
-    private Verdict successor(MemberFacts facts, Eligibility rules) {
-        List<Objection> objections =
-                rules.objections(facts.member().name(), facts.report().answer());
+    /// Describes a candidate, or the first reason why it is not eligible.
+    private Verdict successor(MemberFacts facts, List<Objection> objections, Eligibility rules) {
+
         if (objections.isEmpty()) {
             long lag = Math.max(0, end().minus(facts.report().position()));
             return Verdict.ok(

@@ -8,10 +8,11 @@ import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
-import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.SyncState;
-import io.tamada.ha.policy.election.Candidates;
+import io.tamada.ha.policy.election.Ballot;
+import io.tamada.ha.policy.election.Timelines;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -20,8 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What would happen if the leader failed now, provided that an external DCS outlives it.
@@ -77,69 +80,86 @@ public record FailoverOutlook(
     static FailoverOutlook of(HealthFacts facts, StoreServers.@Nullable Listing voters) {
         Eligibility rules = facts.eligibility();
         MemberName serving = facts.serving();
+        Ballot ballot = ballot(facts, rules, name -> facts.report(name).answer());
         Map<String, List<Objection>> objections = new TreeMap<>();
-        Map<String, Answered> eligible = new TreeMap<>();
-        for (MemberName name : facts.view().members().keySet()) {
-            if (facts.view().leader().isHeldBy(name) || name.equals(serving)) {
-                continue;
-            }
-            var answer = facts.report(name).answer();
-            List<Objection> found = new ArrayList<>(rules.objections(name, answer));
-            // Without a leader nobody receives WAL. With a quorum, the votes prove that a member
-            // has all commits.
-            found.removeIf(o ->
-                    (o.reason() == Reason.NO_WAL && serving == null)
-                            || (o.reason() == Reason.NOT_SYNCHRONOUS && rules.needsQuorum())
-                            || (o.reason() == Reason.NOT_IN_FAILSAFE
-                                    && rules.isSynchronous()
-                                    && joinsUnlisted(facts, name)));
-            objections.put(name.value(), List.copyOf(found));
-            if (found.isEmpty() && answer instanceof Answered a) {
-                eligible.put(name.value(), a);
-            }
+        for (MemberName name : survivors(facts)) {
+            objections.put(name.value(), objections(facts, rules, ballot, name));
         }
-        String obstacle = ofCluster(facts, rules);
+        List<MemberName> eligible = new ArrayList<>();
+        if (ballot.result() instanceof Ballot.Winners(var names)) {
+            eligible.addAll(names);
+        }
+        ballot.candidates().stream()
+                .filter(name -> !eligible.contains(name))
+                .forEach(eligible::add);
+        eligible.removeIf(name -> !objections.getOrDefault(name.value(), List.of()).isEmpty());
+
+        String obstacle = ofCluster(facts, rules, ballot, eligible);
         if (obstacle.isEmpty() && eligible.isEmpty()) {
             obstacle = objections.isEmpty() ? "there is no standby" : sentences(objections);
         }
-        if (eligible.keySet().removeIf(name -> facts.report(MemberName.of(name)).failsAtDcs())
-                && eligible.isEmpty()
-                && obstacle.isEmpty()) {
-            obstacle = "no candidate can write to the DCS";
-        }
-
         if (obstacle.isEmpty() && serving != null) {
             obstacle = ofVoters(facts, rules);
+        }
+        if (obstacle.isEmpty() && ballot.result() instanceof Ballot.Blocked blocked) {
+            obstacle = blocked.why();
+        }
+        if (obstacle.isEmpty()) {
+            obstacle = ofOutdatedDcs(facts, eligible.getFirst());
         }
         Claim dcs = Claim.dcsSurvives(facts, voters);
         if (obstacle.isEmpty() && voters != null && !dcs.isProven()) {
             obstacle = dcs.observation();
         }
         if (obstacle.isEmpty()) {
-            obstacle = ofRoutes(facts, rules, eligible.keySet());
+            obstacle = ofRoutes(facts, rules, eligible);
         }
         if (!obstacle.isEmpty()) {
             return new FailoverOutlook(
                     List.of(), !facts.settings().isStandbyCluster(), obstacle, objections);
         }
         return new FailoverOutlook(
-                eligible.entrySet().stream()
-                        .sorted(bestFirst(facts))
-                        .map(Map.Entry::getKey)
-                        .toList(),
+                eligible.stream().map(MemberName::value).toList(),
                 !Claim.commitsSurvive(facts).isProven(),
                 "",
                 objections);
     }
 
-    /// A member that `/sync` names joins the race when no listed member can be running as a
-    /// primary.
-    private static boolean joinsUnlisted(HealthFacts facts, MemberName name) {
-        return facts.view().sync().value().includes(name)
-                && Candidates.failsafePeers(facts.view(), name).stream()
-                        .allMatch(peer ->
-                                facts.report(peer.name()).answer() instanceof Answered a
-                                        && a.inRecovery());
+    /// Returns the ballot that decides the election: its first, or the one after a ttl.
+    private static Ballot ballot(
+            HealthFacts facts, Eligibility rules, Function<MemberName, PeerAnswer> answers) {
+        MemberName leader = facts.view().leaderName();
+        Ballot first =
+                Ballot.election(
+                        rules, survivors(facts), answers, new Ballot.Race(false, leader, null));
+        return first.result() instanceof Ballot.Winners
+                ? first
+                : Ballot.election(
+                        rules, survivors(facts), answers, new Ballot.Race(true, leader, null));
+    }
+
+    /// A standby that receives no WAL while the leader serves will soon be too far behind.
+    private static List<Objection> objections(
+            HealthFacts facts, Eligibility rules, Ballot ballot, MemberName name) {
+        Objection starved =
+                facts.serving() == null
+                        ? null
+                        : rules.first(name, facts.report(name).answer(), Set.of(Reason.NO_WAL));
+        return Stream.concat(ballot.objections(name).stream(), Stream.ofNullable(starved))
+                .sorted(Comparator.comparing(Objection::reason))
+                .toList();
+    }
+
+    /// A winner whose timeline the DCS does not know first checks that no other branch has commits.
+    /// That depends on what its agent remembers, so nothing is promised.
+    private static String ofOutdatedDcs(HealthFacts facts, MemberName winner) {
+        int timeline =
+                facts.report(winner).answer() instanceof Answered a ? a.lineage().timeline() : 0;
+        return timeline > 1
+                        && !facts.settings().isStandbyCluster()
+                        && !Timelines.isAnnounced(facts.view(), timeline)
+                ? "%s is on timeline %d, which the DCS does not know".formatted(winner, timeline)
+                : "";
     }
 
     /// Returns why the last commit may be on no candidate; empty if every commit reaches one.
@@ -163,36 +183,48 @@ public record FailoverOutlook(
                 : "";
     }
 
-    /// The order of an election: WAL position, site, priority.
-    private static Comparator<Map.Entry<String, Answered>> bestFirst(HealthFacts facts) {
-        return Comparator.comparing((Map.Entry<String, Answered> e) -> e.getValue().position())
-                .thenComparingInt(e -> Sites.rank(facts.view(), MemberName.of(e.getKey()), null))
-                .reversed()
-                .thenComparing(Map.Entry.comparingByValue(Eligibility.BEST_FIRST));
-    }
-
     /// Returns what keeps every member from being promoted; empty if nothing does.
-    private static String ofCluster(HealthFacts facts, Eligibility rules) {
+    private static String ofCluster(
+            HealthFacts facts, Eligibility rules, Ballot ballot, List<MemberName> eligible) {
         if (facts.settings().paused()) {
             return "the cluster is paused";
         }
         if (!facts.dcsReachable() || !facts.inFailsafe().isEmpty()) {
             return "the DCS is unreachable";
         }
-        return ofElection(facts, rules, (_, _) -> true);
+        int needed = facts.view().sync().value().quorum() + 1;
+        if (rules.needsQuorum()
+                && ballot.voters() < needed
+                && eligible.stream().noneMatch(ballot::canBeConfirmed)) {
+            return "%d of the %d quorum standbys that an election needs are available"
+                    .formatted(ballot.voters(), needed);
+        }
+        return hasFailsafeVotes(facts, _ -> true)
+                ? ""
+                : "fewer than a majority of the failsafe members would remain";
     }
 
     /// Removes the candidates whose requests fail too often to win.
     ///
     /// @return what the rehearsals have against a failover; empty if nothing
-    private static String ofRoutes(HealthFacts facts, Eligibility rules, Set<String> eligible) {
+    private static String ofRoutes(
+            HealthFacts facts, Eligibility rules, List<MemberName> eligible) {
         RehearsedRoutes routes = new RehearsedRoutes(facts);
-        eligible.removeIf(name ->
-                !ofElection(
-                                facts,
-                                rules,
-                                (to, route) -> !routes.fails(MemberName.of(name), to, route))
-                        .isEmpty());
+        eligible.removeIf(from -> {
+            Predicate<MemberName> reached = to -> !routes.fails(from, to, Route.STATUS);
+            Ballot own =
+                    ballot(
+                            facts,
+                            rules,
+                            to ->
+                                    reached.test(to)
+                                            ? facts.report(to).answer()
+                                            : new PeerAnswer.Silent("its requests fail"));
+            return !own.canBeConfirmed(from)
+                    || !hasFailsafeVotes(
+                            facts, reached.and(to -> !routes.fails(from, to, Route.FAILSAFE)));
+        });
+
         if (eligible.isEmpty()) {
             return "the requests between the standbys fail, so none would get enough votes";
         }
@@ -202,8 +234,7 @@ public record FailoverOutlook(
                                 .anyMatch(alarm -> alarm.is(AlarmCode.DCS_VOTER_UNREACHABLE)))) {
             return "no standby can connect to all voters of the DCS";
         }
-        List<MemberName> candidates = eligible.stream().map(MemberName::of).toList();
-        for (MemberName candidate : candidates) {
+        for (MemberName candidate : eligible) {
             List<MemberName> others =
                     survivors(facts).stream()
                             .filter(name ->
@@ -218,45 +249,27 @@ public record FailoverOutlook(
                         .formatted(candidate);
             }
         }
-        return candidates.stream().allMatch(routes::awaitsRequests) ? NOT_REHEARSED : "";
+        return eligible.stream().allMatch(routes::awaitsRequests) ? NOT_REHEARSED : "";
     }
 
     private static List<MemberName> survivors(HealthFacts facts) {
         return facts.view().members().keySet().stream()
-                .filter(name -> !facts.view().leader().isHeldBy(name))
+                .filter(name ->
+                        !facts.view().leader().isHeldBy(name) && !name.equals(facts.serving()))
                 .toList();
     }
 
-    /// Returns why a candidate would get too few responses; empty if it would get enough.
-    ///
-    /// @param reaches whether its request would reach a member
-    private static String ofElection(
-            HealthFacts facts, Eligibility rules, BiPredicate<MemberName, Route> reaches) {
-        List<MemberName> survivors =
-                survivors(facts).stream().filter(name -> reaches.test(name, Route.STATUS)).toList();
-        var sync = facts.view().sync().value();
-        long voters =
-                survivors.stream()
-                        .filter(sync::includes)
-                        .filter(name ->
-                                facts.report(name).answer() instanceof Answered a
-                                        && Eligibility.vouches(a))
-                        .count();
-        if (rules.needsQuorum() && voters <= sync.quorum()) {
-            return "%d of the %d quorum standbys that an election needs are available"
-                    .formatted(voters, sync.quorum() + 1);
-        }
+    /// @param reaches whether a candidate's request would reach a member
+    private static boolean hasFailsafeVotes(HealthFacts facts, Predicate<MemberName> reaches) {
         FailsafeList list = facts.view().failsafe().value();
         long votes =
-                survivors.stream()
+                survivors(facts).stream()
                         .filter(name ->
                                 list.includes(name)
-                                        && reaches.test(name, Route.FAILSAFE)
+                                        && reaches.test(name)
                                         && facts.report(name).problem() == null)
                         .count();
-        return list.needsVotes() && votes < list.majority()
-                ? "fewer than a majority of the failsafe members would remain"
-                : "";
+        return !list.needsVotes() || votes >= list.majority();
     }
 
     private static String sentences(Map<String, List<Objection>> objections) {

@@ -214,7 +214,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     }
 
     /// Whether the member has said that it could not take the leader key now.
-    boolean failsAtDcs() {
+    private boolean failsAtDcs() {
         return own().containsKey(DCS_FAILS)
                 || alarms().stream().anyMatch(alarm -> alarm.code().equals("dcs_write_refused"));
     }
@@ -251,7 +251,9 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     private Set<PromotionObstacle> obstacles() {
         return Stream.of(PromotionObstacle.values())
                 .filter(o ->
-                        own().get(OBSTACLES) instanceof List<?> codes && codes.contains(o.code()))
+                        (o == PromotionObstacle.DCS_UNREACHABLE && failsAtDcs())
+                                || (own().get(OBSTACLES) instanceof List<?> codes
+                                        && codes.contains(o.code())))
                 .collect(Collectors.toSet());
     }
 

@@ -274,10 +274,16 @@ class ClusterHealthTest {
     }
 
     @Test
-    void twoPrimariesAreReportedAndNeitherIsACandidate() {
+    void aSecondPrimaryIsReportedAndBlocksAFailover() {
         primary(B, "'tags': {}");
-        assertThat(expect(State.DEGRADED, "cluster several_leaders").failover().candidates())
-                .containsExactly("c");
+        assertThat(
+                        expect(
+                                        State.DEGRADED,
+                                        "cluster several_leaders",
+                                        "cluster no_failover_candidate")
+                                .failover()
+                                .obstacle())
+                .isEqualTo("b still accepts writes");
     }
 
     @Test

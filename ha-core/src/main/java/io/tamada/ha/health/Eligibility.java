@@ -16,9 +16,11 @@ import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.WalHistory;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +37,16 @@ public record Eligibility(
         int timeline,
         Lineage lineage) {
 
-    /// Orders eligible members: the most WAL first, then the highest priority.
+    /// Orders eligible members of one timeline and site: the most WAL first, then the highest
+    /// priority.
     public static final Comparator<Answered> BEST_FIRST =
             Comparator.comparing(Answered::position)
                     .thenComparingInt(a -> a.tags().failoverPriority())
                     .reversed();
+
+    /// The obstacles that make a member's WAL position no evidence of what it has confirmed.
+    private static final Set<PromotionObstacle> OF_DATA =
+            Set.of(PromotionObstacle.DIVERGED, PromotionObstacle.NOT_CAUGHT_UP);
 
     /// Measures against what the last leader published, as an election does. WAL and timelines that
     /// hold no acknowledged commit do not count.
@@ -105,13 +112,14 @@ public record Eligibility(
     }
 
     /// Whether the member may be requested as a candidate; its position is checked later. A
-    /// failover without a leader may name diverged data, because that is how an operator chooses a
-    /// branch.
+    /// failover without a leader may name diverged or restored data, because that is how an
+    /// operator chooses a branch.
     public boolean admits(FailoverRequest request, Answered a) {
         boolean choosesBranch =
                 request instanceof FailoverRequest.Failover
                         && view.isLeaderless()
-                        && a.obstacles().equals(Set.of(PromotionObstacle.DIVERGED));
+                        && !a.obstacles().isEmpty()
+                        && OF_DATA.containsAll(a.obstacles());
         return !a.tags().noFailover() && (!a.watchdogFailed() || choosesBranch);
     }
 
@@ -182,6 +190,14 @@ public record Eligibility(
                                     + on
                                     + " that is not part of the cluster history"
                             : null;
+            case REPLAYING ->
+                    history && a.replaying() && on < view.timeline()
+                            ? "is still replaying WAL of an earlier timeline, which may have diverged"
+                            : null;
+            case NO_DCS ->
+                    a.obstacles().contains(PromotionObstacle.DCS_UNREACHABLE)
+                            ? "cannot reach the DCS"
+                            : null;
             case UNREACHABLE -> null;
         };
     }
@@ -192,14 +208,24 @@ public record Eligibility(
     }
 
     /// Whether the member's WAL position counts as a vote. A member that cannot be promoted still
-    /// shows what it has confirmed, unless its data may have diverged. Earlier releases do not say.
+    /// shows what it has confirmed, unless its data may have diverged or was replaced. Earlier
+    /// releases do not say.
     public static boolean vouches(Answered a) {
-        return !a.watchdogFailed() || (!a.obstacles().isEmpty() && !a.hasDiverged());
+        Set<PromotionObstacle> reasons = lasting(a);
+        return !a.watchdogFailed()
+                || (!reasons.isEmpty() && Collections.disjoint(reasons, OF_DATA));
+    }
+
+    /// Returns the reasons for `watchdog_failed`.
+    private static Set<PromotionObstacle> lasting(Answered a) {
+        return a.obstacles().stream()
+                .filter(o -> o != PromotionObstacle.DCS_UNREACHABLE)
+                .collect(Collectors.toSet());
     }
 
     /// Returns why the member reports `watchdog_failed`. Patroni and older releases do not say.
     public static String obstacles(Answered a) {
-        List<String> known = a.obstacles().stream().sorted().map(PromotionObstacle::text).toList();
+        List<String> known = lasting(a).stream().sorted().map(PromotionObstacle::text).toList();
         return known.isEmpty()
                 ? "it has no usable watchdog or storage, or its data has diverged"
                 : String.join("; ", known);

@@ -28,7 +28,11 @@ public record Objection(Reason reason, String sentence) {
         /// It has not reached the cluster's timeline.
         OLD_TIMELINE,
         /// It has WAL beyond the point at which the cluster left its timeline.
-        DIVERGED;
+        DIVERGED,
+        /// It still replays the WAL of an earlier timeline, which may reach beyond that point.
+        REPLAYING,
+        /// It cannot reach the DCS, so it cannot take the leader key.
+        NO_DCS;
 
         /// Returns the name under which it is published.
         public String code() {

@@ -2,7 +2,8 @@ package io.tamada.ha.model;
 
 import java.util.Locale;
 
-/// Why a member cannot be promoted at present. Patroni's `watchdog_failed` is set for any of them.
+/// Why a member cannot be promoted at present. Patroni's `watchdog_failed` is set for any of them
+/// but [#DCS_UNREACHABLE].
 public enum PromotionObstacle {
     /// A required watchdog is unavailable.
     WATCHDOG,
@@ -13,7 +14,11 @@ public enum PromotionObstacle {
     /// The server accepts no connections.
     UNRESPONSIVE,
     /// The member stays out of elections after a failed promotion.
-    BACKOFF;
+    BACKOFF,
+    /// The member cannot reach the DCS. The others wait for it for a while, and count its vote.
+    DCS_UNREACHABLE,
+    /// The data is a copy that may lack commits which this member has confirmed.
+    NOT_CAUGHT_UP;
 
     /// Returns the obstacle as a clause about the member.
     public String text() {
@@ -23,6 +28,9 @@ public enum PromotionObstacle {
             case DIVERGED -> "its data has diverged";
             case UNRESPONSIVE -> "its server accepts no connections";
             case BACKOFF -> "its last promotion failed";
+            case DCS_UNREACHABLE -> "it cannot reach the DCS";
+            case NOT_CAUGHT_UP ->
+                    "its data was replaced with a copy that has not caught up with a leader";
         };
     }
 

@@ -12,12 +12,14 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.agent.Pause;
 import io.tamada.ha.policy.election.LeaderProbe;
+import io.tamada.ha.policy.election.Obstacles;
 import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.lease.WriteAuthority;
 import io.tamada.ha.policy.recovery.RewindState;
@@ -272,6 +274,11 @@ public final class DecisionContext {
         return missing.isEmpty() || seen.evidence().has(rule)
                 ? null
                 : said(new Decision.AskPeers(rule, missing), Decision.namesOf(missing));
+    }
+
+    /// Returns what this member would report as its obstacles to a promotion.
+    public Set<PromotionObstacle> obstacles() {
+        return Obstacles.of(seen, memory.build());
     }
 
     public WriteAuthority authority() {

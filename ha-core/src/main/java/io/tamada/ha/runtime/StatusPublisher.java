@@ -314,7 +314,7 @@ final class StatusPublisher {
                 .failsafeActive(
                         memory.lease().consentUntilNanos() != 0
                                 || (seen.view() == null && seen.bindingPromise() != null))
-                .watchdogFailed(suspended || !obstacles.isEmpty())
+                .watchdogFailed(suspended || Obstacles.exclude(obstacles))
                 .alarm(Alarms.text(current))
                 .generation(suspended ? null : last.generation())
                 .task(

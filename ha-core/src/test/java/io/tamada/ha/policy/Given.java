@@ -289,6 +289,11 @@ final class Given {
         return this;
     }
 
+    Given storeReturns() {
+        silence = null;
+        return this;
+    }
+
     // ---- me
 
     Given tag(String name, Object value) {

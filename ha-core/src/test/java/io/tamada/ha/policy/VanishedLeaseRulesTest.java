@@ -24,6 +24,8 @@ class VanishedLeaseRulesTest {
     private static final ConfigDocument WAITS =
             ConfigDocument.of(Map.of(MemberStatus.WAITS_FOR_LEASE, true));
 
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
     /// This standby has just seen a renewal by `b`.
     private static Given follower() {
         Given member =
@@ -107,10 +109,14 @@ class VanishedLeaseRulesTest {
 
     @Test
     void a_candidate_that_has_missed_the_expiry_probes_the_leader_while_it_waits() {
-        Given candidate = candidate().later(Duration.ofSeconds(60));
+        Given candidate = candidate().peersTake(TIMEOUT).later(Duration.ofSeconds(60));
         candidate.turn().goes(Rule.PROBE_LEADER, Rule.WAIT_FOR_LEASE_END);
+        candidate
+                .later(Duration.ofSeconds(20))
+                .turn()
+                .goes(Rule.PROBE_LEADER, Rule.WAIT_FOR_LEASE_END);
 
-        Turn election = candidate.later(Duration.ofSeconds(30)).turn().passes(Rule.WIN_RACE);
+        Turn election = candidate.later(Duration.ofSeconds(6)).turn().passes(Rule.WIN_RACE);
         assertThat(asked(election)).containsOnly(Given.C);
     }
 
@@ -159,7 +165,10 @@ class VanishedLeaseRulesTest {
     private static Given followerThatProbed() {
         Given follower = follower().later(Duration.ofSeconds(25));
         follower.turn().never(Rule.PROBE_LEADER).holdsFor(Duration.ofMillis(2900));
-        follower.later(Duration.ofMillis(4900)).turn().goes(Rule.PROBE_LEADER, Rule.FOLLOWS);
+        follower.later(Duration.ofMillis(2900))
+                .peersTake(TIMEOUT)
+                .turn()
+                .goes(Rule.PROBE_LEADER, Rule.FOLLOWS);
         follower.turn().never(Rule.PROBE_LEADER);
         return follower;
     }
@@ -217,7 +226,21 @@ class VanishedLeaseRulesTest {
 
     @Test
     void an_older_probe_does_not_replace_the_request() {
-        assertThat(askedAfter(Duration.ofSeconds(60))).contains(Given.B);
+        Given candidate =
+                vanished(followerThatProbed().storeSilent().later(Duration.ofSeconds(10)));
+        assertThat(asked(candidate.storeReturns().turn())).contains(Given.B);
+    }
+
+    /// It was stopping its server then, and may be a standby with more WAL by now.
+    @Test
+    void a_leader_that_responded_without_a_position_is_asked_again() {
+        Given follower = follower().later(Duration.ofMillis(29_900));
+        follower.turn().goes(Rule.PROBE_LEADER, Rule.FOLLOWS);
+        vanished(follower)
+                .peer("b", standbyAt(2000))
+                .later(Duration.ofMillis(500))
+                .turn()
+                .ends(Rule.NOT_THE_HEALTHIEST);
     }
 
     /// This is a wait, which raises an alarm when it lasts.

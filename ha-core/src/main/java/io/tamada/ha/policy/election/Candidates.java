@@ -1,11 +1,9 @@
 package io.tamada.ha.policy.election;
 
 import io.tamada.ha.health.Eligibility;
-import io.tamada.ha.health.Objection;
 import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
-import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -14,11 +12,11 @@ import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.PeerAnswer.Silent;
-import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.lease.FailsafeListRules;
-import io.tamada.ha.policy.recovery.Problems;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,20 +24,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates the eligibility of failover candidates from responses that were already received.
+/// Finds the members of a [Ballot], and what they have reported in this HA cycle.
 public final class Candidates {
-
-    private static final Set<Reason> OF_HISTORY =
-            Set.of(Reason.OTHER_PROMOTION, Reason.OLD_TIMELINE, Reason.DIVERGED);
-
-    private static final Set<Reason> OF_SUCCESSOR =
-            Set.of(
-                    Reason.UNREACHABLE,
-                    Reason.NOFAILOVER,
-                    Reason.OBSTACLE,
-                    Reason.LAG,
-                    Reason.OTHER_PROMOTION,
-                    Reason.OLD_TIMELINE);
 
     private Candidates() {}
 
@@ -94,37 +80,44 @@ public final class Candidates {
         return eligibility(d, view).needsQuorum();
     }
 
-    static PeerAnswer answerOf(DecisionContext d, MemberName peer) {
-        return Objects.requireNonNullElse(d.answerOf(peer), new Silent("not queried"));
-    }
-
-    /// Checks this member's lag and history, which need no response from a peer.
-    static @Nullable String unfit(
-            DecisionContext d, ClusterView view, LocalPostgres.Standby local) {
-        Lineage lineage = d.seen.data().lineage();
-        Lsn mine = local.position();
-        Timeline on = local.timeline();
-        var me = new Answered(true, mine, on, d.tags(), false, null, false, lineage, Set.of());
-        Objection found = eligibility(d, view).first(d.me(), me, Set.of(Reason.LAG));
-        if (found == null && !d.standbyCluster()) {
-            String branch =
-                    Problems.ofOtherBranch(d.seen, d.memory.rewind, d.memory.cluster.lastHealthy());
-            if (branch != null) {
-                return branch;
-            }
-            found = eligibility(d, view).first(d.me(), me, OF_HISTORY);
-            if (found == null && local.isReplayingOwn() && Timelines.number(on) < view.timeline()) {
-                return "this member is still replaying WAL of an earlier timeline, which may have diverged";
-            }
+    /// Returns what a member has reported. The local member reports what it would tell a peer. A
+    /// peer without a member key cannot write to the DCS, whether or not it says so.
+    public static PeerAnswer answerOf(DecisionContext d, MemberName name) {
+        if (name.equals(d.me()) && d.seen.postgres() instanceof LocalPostgres.Standby own) {
+            Set<PromotionObstacle> obstacles = d.obstacles();
+            return new Answered(
+                    true,
+                    own.position(),
+                    own.timeline(),
+                    d.tags(),
+                    Obstacles.exclude(obstacles),
+                    null,
+                    own.isReplayingOwn(),
+                    d.seen.data().lineage(),
+                    obstacles);
         }
-        return found == null ? null : "this member " + found.sentence();
+        PeerAnswer answer = d.answerOf(name);
+        if (answer instanceof Answered a && d.seen.viewOrEmpty().member(name) == null) {
+            Set<PromotionObstacle> obstacles = EnumSet.of(PromotionObstacle.DCS_UNREACHABLE);
+            obstacles.addAll(a.obstacles());
+            return new Answered(
+                    a.inRecovery(),
+                    a.position(),
+                    a.timeline(),
+                    a.tags(),
+                    a.watchdogFailed(),
+                    a.leaseGeneration(),
+                    a.replaying(),
+                    a.lineage(),
+                    obstacles);
+        }
+        return Objects.requireNonNullElse(answer, new Silent("not queried"));
     }
 
-    /// Returns the peers that can replace this leader, best first, and records why the others
-    /// cannot.
+    /// Returns the ballot of the peers that could replace this leader.
     ///
     /// @param atLeast the required position; null to apply the lag limit relative to `mine`
-    public static List<MemberName> successors(
+    public static Ballot successors(
             DecisionContext d,
             ClusterView view,
             Collection<Peer> peers,
@@ -137,21 +130,11 @@ public final class Candidates {
                 d.seen.postgres() instanceof LocalPostgres.Primary p
                         ? Timelines.number(p.timeline())
                         : 0;
-        Eligibility rules =
-                eligibility(d, view).toReplace(position, lag, own, d.seen.data().lineage());
-        Map<MemberName, Answered> good = new TreeMap<>();
-        for (Peer peer : peers) {
-            PeerAnswer answer = answerOf(d, peer.name());
-            Objection found = rules.first(peer.name(), answer, OF_SUCCESSOR);
-            if (found != null) {
-                d.because(peer.name() + " " + found.sentence());
-            } else if (answer instanceof Answered a) {
-                good.put(peer.name(), a);
-            }
-        }
-        return good.entrySet().stream()
-                .sorted(Map.Entry.comparingByValue(Eligibility.BEST_FIRST))
-                .map(Map.Entry::getKey)
-                .toList();
+        // The caller has chosen the peers by `/sync`, and knows whether a stream is needed.
+        return Ballot.succession(
+                eligibility(d, view).toReplace(position, lag, own, d.seen.data().lineage()),
+                peers.stream().map(Peer::name).toList(),
+                name -> answerOf(d, name),
+                Set.of(Reason.NO_WAL, Reason.NOT_SYNCHRONOUS));
     }
 }

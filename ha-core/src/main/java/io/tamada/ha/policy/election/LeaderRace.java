@@ -2,6 +2,7 @@ package io.tamada.ha.policy.election;
 
 import static io.tamada.ha.policy.election.ElectionRules.SOON;
 
+import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LeaderKey;
@@ -20,6 +21,7 @@ import io.tamada.ha.policy.leader.Handover;
 import io.tamada.ha.policy.leader.SuccessionRules;
 import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.lease.Votes;
+import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;
 import java.util.Collection;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The race of a standby that may be promoted: it makes its WAL position final, compares it with
@@ -58,7 +61,7 @@ record LeaderRace(
         if (appointed && (lossAccepted || hasAll)) {
             // No comparison is needed, except in a switchover in quorum mode, where a single
             // voter may lack commits that others confirmed.
-            String unfit = lossAccepted ? null : Candidates.unfit(d, view, standby);
+            String unfit = lossAccepted ? null : unfit();
             return unfit == null ? acquire() : notBest(unfit);
         }
         Decision revoked = stopReceiver();
@@ -73,7 +76,7 @@ record LeaderRace(
         if (request != null && !appointed) {
             return requested(request.target());
         }
-        String unfit = Candidates.unfit(d, view, standby);
+        String unfit = unfit();
         return unfit != null
                 ? notBest(unfit)
                 : race(racePeers(), ElectionRules.formerLeader(d, view));
@@ -125,7 +128,7 @@ record LeaderRace(
         if (waiting != null) {
             return waiting;
         }
-        String unfit = Candidates.unfit(d, view, standby);
+        String unfit = unfit();
         if (unfit != null) {
             return notBest(unfit);
         }
@@ -238,7 +241,9 @@ record LeaderRace(
             return d.holdFor(VERY_SOON, Rule.POSITIONS_NOT_FINAL);
         }
         notCompared(peers);
-        String reason = new Comparison(d, view, standby, formerLeader).objection(peers);
+        Ballot ballot = ballot(peers);
+        peers.forEach(peer -> d.because(ballot.standing(peer.name(), d.me())));
+        String reason = ballot.against(d.me());
         if (reason != null) {
             return notBest(reason);
         }
@@ -248,6 +253,38 @@ record LeaderRace(
         }
         Set<MemberName> awaited = LivePeers.awaitedInRace(d, view, peers, formerLeader, rivals);
         return awaited.isEmpty() ? acquire() : d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
+    }
+
+    /// The time without a leader counts only while this member has reached the DCS. The members do
+    /// not all get it back at the same instant.
+    private Ballot ballot(Collection<Peer> peers) {
+        boolean overdue =
+                d.raceLasts(d.ttl()) && d.hasLasted(d.memory.agent.dcsSinceNanos(), d.ttl());
+        ClusterView before = d.memory.cluster.lastHealthy();
+        return Ballot.election(
+                Candidates.eligibility(d, view),
+                Stream.concat(Stream.of(d.me()), peers.stream().map(Peer::name)).toList(),
+                name -> Candidates.answerOf(d, name),
+                new Ballot.Race(overdue, before == null ? null : before.leaderName(), request));
+    }
+
+    /// Returns what speaks against this member, whatever the peers report; null for nothing. The
+    /// lists in the DCS have rules of their own, which a pause and a request can waive.
+    private @Nullable String unfit() {
+        String branch =
+                d.standbyCluster()
+                        ? null
+                        : Problems.ofOtherBranch(
+                                d.seen, d.memory.rewind, d.memory.cluster.lastHealthy());
+        return branch != null
+                ? branch
+                : ballot(List.of()).objections(d.me()).stream()
+                        .filter(o ->
+                                o.reason() != Reason.NOT_IN_FAILSAFE
+                                        && o.reason() != Reason.NOT_SYNCHRONOUS)
+                        .map(o -> "this member " + o.sentence())
+                        .findFirst()
+                        .orElse(null);
     }
 
     private boolean keysAreInDoubt() {

@@ -22,8 +22,15 @@ public final class Obstacles {
         return !member.tags().noFailover() && member.extra().at(FIELD) == null;
     }
 
+    /// Whether the member reports `watchdog_failed`, for which Patroni and earlier releases pass it
+    /// over at once.
+    public static boolean exclude(Set<PromotionObstacle> obstacles) {
+        return obstacles.stream().anyMatch(o -> o != PromotionObstacle.DCS_UNREACHABLE);
+    }
+
     /// @param memory the state left by the last HA cycle
     public static Set<PromotionObstacle> of(Observation seen, Memory memory) {
+
         Set<PromotionObstacle> found = EnumSet.noneOf(PromotionObstacle.class);
         if (!seen.watchdogHealthy()) {
             found.add(PromotionObstacle.WATCHDOG);
@@ -39,6 +46,9 @@ public final class Obstacles {
         }
         if (seen.lease() == null && memory.election().staysOutAt(seen.now())) {
             found.add(PromotionObstacle.BACKOFF);
+        }
+        if (seen.view() == null) {
+            found.add(PromotionObstacle.DCS_UNREACHABLE);
         }
         return found;
     }

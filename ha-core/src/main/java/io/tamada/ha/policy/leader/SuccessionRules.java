@@ -12,6 +12,7 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.election.Ballot;
 import io.tamada.ha.policy.election.Candidates;
 import io.tamada.ha.policy.sync.AcknowledgedWal;
 import java.util.Collection;
@@ -76,26 +77,27 @@ public final class SuccessionRules {
         if (question != null) {
             return new Answer.Ask(question);
         }
-        List<MemberName> good = Candidates.successors(d, view, peers, mine, atLeast);
+        Ballot ballot = Candidates.successors(d, view, peers, mine, atLeast);
+        for (Peer peer : peers) {
+            ballot.objections(peer.name()).stream()
+                    .findFirst()
+                    .ifPresent(o -> d.because(peer.name() + " " + o.sentence()));
+        }
+        List<MemberName> good = ballot.candidates();
+        List<Peer> complete =
+                voters.stream().filter(voter -> hasReached(d, voter, atLeast)).toList();
         return !good.isEmpty()
                         && (!needsVotes
-                                || votes(d, voters, good.getFirst(), atLeast)
-                                        > view.sync().value().quorum())
+                                || Candidates.successors(d, view, complete, mine, atLeast).result()
+                                        instanceof Ballot.Winners)
                 ? new Answer.Yes(good)
                 : new Answer.No("no healthy candidate has enough WAL");
     }
 
-    /// Counts the voters that would confirm the best candidate, whether or not they may lead.
-    private static long votes(
-            DecisionContext d, List<Peer> voters, MemberName best, @Nullable Lsn atLeast) {
-        Lsn most = d.answerOf(best) instanceof PeerAnswer.Answered a ? a.position() : Lsn.ZERO;
-        return voters.stream()
-                .filter(voter ->
-                        d.answerOf(voter.name()) instanceof PeerAnswer.Answered a
-                                && Eligibility.vouches(a)
-                                && !a.position().isAfter(most)
-                                && (atLeast == null || !a.position().isBefore(atLeast)))
-                .count();
+    private static boolean hasReached(DecisionContext d, Peer peer, @Nullable Lsn position) {
+        return position == null
+                || (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
+                        && !a.position().isBefore(position));
     }
 
     /// Looks for any member that can replace this leader after a failure: one within the lag limit

@@ -19,6 +19,7 @@ import io.tamada.ha.port.PeerClient.Consent;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -68,11 +69,17 @@ public final class Votes {
     /// Whether all other members in the list responded in this HA cycle as standbys, or stopped
     /// their server when they last held the lease.
     public static boolean allOthersFollow(DecisionContext d, ClusterView view) {
+        return allOthersFollow(view, d.me(), name -> Candidates.answerOf(d, name));
+    }
+
+    /// The same for any member, by these answers.
+    public static boolean allOthersFollow(
+            ClusterView view, MemberName member, Function<MemberName, PeerAnswer> answers) {
         FailsafeList list = view.failsafe().value();
         return list.members().keySet().stream()
-                .filter(name -> !name.equals(d.me()))
+                .filter(name -> !name.equals(member))
                 .allMatch(name ->
-                        d.answerOf(name) instanceof PeerAnswer.Answered a
+                        answers.apply(name) instanceof PeerAnswer.Answered a
                                 ? a.inRecovery()
                                 : FailsafeListRules.hasStopped(list, name));
     }
