@@ -69,7 +69,7 @@ final class AgentSettings {
                 local(
                                 "name",
                                 TEXT,
-                                "Member name, unique in the cluster. A member can be a synchronous standby only if its name has at most 63 ASCII characters and no comma.")
+                                "Member name, unique in the cluster, without white space around it. A member can be a synchronous standby only if its name has at most 63 ASCII characters and no comma.")
                         .with(Need.REQUIRED)
                         .with(Effect.RESTART)
                         .env("NAME"),

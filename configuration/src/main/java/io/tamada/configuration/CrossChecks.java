@@ -41,7 +41,7 @@ final class CrossChecks {
 
     void check() {
         unfilled(local.document().root(), List.of());
-        reservedName();
+        memberName();
         standbyName();
         reachable("restapi", "connect_address");
         reachable("postgresql", "connect_address");
@@ -88,8 +88,16 @@ final class CrossChecks {
         }
     }
 
-    private void reservedName() {
-        if (MemberName.RESERVED.equals(text("name"))) {
+    /// The DCS keys that name a member are read without the white space around the name.
+    private void memberName() {
+        String name = text("name");
+        if (name != null && !name.equals(name.strip())) {
+            findings.refuse(
+                    place("name"),
+                    "name",
+                    "'" + name + "' begins or ends with white space; remove it");
+        }
+        if (MemberName.RESERVED.equals(name)) {
             findings.refuse(
                     place("name"),
                     "name",

@@ -275,6 +275,15 @@ class ValidatorTest {
     }
 
     @Test
+    void aNameWithWhiteSpaceAroundItIsRefused() {
+        for (String name : List.of("'node1 '", "' node1'", "\"node1\\n\"")) {
+            assertThat(findings(changed("name: node1", "name: " + name)))
+                    .extracting(Finding::severity)
+                    .contains(Severity.REFUSED);
+        }
+    }
+
+    @Test
     void secretsAreNeitherShownNorForgotten() {
         LocalConfiguration read = Configurations.read(directory, ShelfConfiguration.COMPLETE);
 

@@ -12,10 +12,15 @@ public record OwnName(@Nullable MemberName member) {
 
     /// Validates the name.
     ///
-    /// @throws IllegalArgumentException if the name contains a slash, which is not valid in a key
+    /// @throws IllegalArgumentException if the name contains a slash, which is not valid in a key,
+    ///   or has white space around it, which is lost when a key names the member
     public OwnName {
         if (member != null) {
             KeyPaths.withoutSlash(member);
+            if (!member.value().equals(member.value().strip())) {
+                throw new IllegalArgumentException(
+                        "name: '" + member + "' must not begin or end with white space");
+            }
         }
     }
 

@@ -74,6 +74,13 @@ class KeyPathsTest {
     }
 
     @Test
+    void a_name_that_the_leader_key_would_not_return_is_refused() {
+        assertThatExceptionOfType(IllegalArgumentException.class)
+                .isThrownBy(() -> new OwnName(MemberName.of("a ")))
+                .withMessageContaining("white space");
+    }
+
+    @Test
     void a_member_with_a_slash_in_its_name_has_no_key() {
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() -> KeyPaths.key(DcsKey.member(MemberName.of("a/b"))));
