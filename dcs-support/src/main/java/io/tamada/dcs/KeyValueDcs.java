@@ -47,6 +47,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
     private final Ownership ownership = new Ownership();
     private final ReadCache last = new ReadCache();
     private final LeaderLease lease;
+    private final LeaderWrites leaderWrites;
     private final ClusterDecoder decoder;
 
     /// Creates a DCS client.
@@ -71,6 +72,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
         this.decoder = decoder;
         this.sessions = new Sessions(store, opening, ttl);
         this.own = new OwnMember(store, sessions);
+        this.leaderWrites = new LeaderWrites(store);
         this.lease = new LeaderLease(store, sessions, own, ownership);
     }
 
@@ -87,6 +89,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
         return switch (store.range(by)) {
             case KeyValueStore.Range.Seen(var entries) -> {
                 ClusterView view = decoder.decode(entries);
+                leaderWrites.seen(entries);
                 if (view.leader() instanceof LeaderKey.HeldBy(_, _, String session)) {
                     ownership.seen(session, at, changeCount);
                 }
@@ -125,7 +128,10 @@ public final class KeyValueDcs implements DistributedConfigStore {
             self.require(status.name());
             return noted(own.write(key, text, when, by));
         }
-        return noted(store.put(key, text, when, null, by));
+        return noted(
+                when instanceof Precondition.Whatever && LeaderWrites.covers(key)
+                        ? leaderWrites.overwrite(key, text, by)
+                        : store.put(key, text, when, null, by));
     }
 
     /// Invalidates the cached read, which does not include this client's own write.

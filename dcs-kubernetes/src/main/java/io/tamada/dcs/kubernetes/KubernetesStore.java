@@ -230,7 +230,13 @@ final class KubernetesStore implements DistributedConfigStore {
                         annotations.putAll(leadership.annotations());
                     }
                     annotations.putAll(layout.annotations(key, text));
-                    return Edit.Put.of(annotations, !(when instanceof Precondition.Whatever));
+                    // A request that arrives after its timeout must not erase a later leader's
+                    // state.
+                    boolean guarded =
+                            !(when instanceof Precondition.Whatever)
+                                    || key == DcsKey.Single.STATUS
+                                    || key == DcsKey.Single.HISTORY;
+                    return Edit.Put.of(annotations, guarded);
                 };
         Edit.Result result = objects.edit(name, author, by);
         // The leader object already has the Service that clients use.

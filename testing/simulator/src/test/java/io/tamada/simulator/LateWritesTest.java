@@ -2,6 +2,7 @@ package io.tamada.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.policy.Rule;
 import io.tamada.simulator.fault.Fault;
 import java.time.Duration;
@@ -46,6 +47,8 @@ class LateWritesTest {
         s.happens(new Fault.CutFromStore("a", Fault.Direction.BOTH), new Fault.StopAgent("b"));
         s.await("the release", () -> s.leaseHolder() == null);
 
+        s.await("the timeout", () -> !s.decisions("c", Rule.LOST_RACE).isEmpty());
+
         s.ends(late);
         s.passTtls(2);
 
@@ -69,5 +72,49 @@ class LateWritesTest {
         assertThat(s.decisions("b", Rule.RELEASE_FOR_ELECTION)).hasSize(1);
         assertThat(s.postgres("b").starts()).isEqualTo(starts);
         assertThat(s.broken()).isEmpty();
+    }
+
+    @Test
+    void aLateStatusDoesNotAdmitAStandbyThatIsTooFarBehind() {
+        Scenario async =
+                Scenario.of(
+                        Variant.PRODUCTION,
+                        Scenario.setup(List.of("a", "b", "c"), Map.of(), Map.of(), true));
+        Fault late = new Fault.LateWrite("a", "status", true);
+        async.happens(late);
+        async.await("the write", () -> async.holdsWriteOf("a"));
+        async.happens(new Fault.StopStreaming("c"));
+        async.pass(Duration.ofSeconds(3));
+        async.happens(new Fault.PowerOff("a"));
+        async.await("the promotion of b", () -> async.postgres("b").isWritable());
+        async.happensFor(Duration.ZERO, new Fault.BulkWrite("b"));
+        async.passTtls(1);
+        async.happens(new Fault.PowerOff("b"));
+        ClusterStatus published = async.dcs().status();
+        assertThat(published.optime().value() - async.data("c").position()).isGreaterThan(1 << 20);
+
+        async.ends(late);
+        async.passTtls(3);
+
+        assertThat(async.postgres("c").isWritable()).isFalse();
+        assertThat(async.dcs().status()).isEqualTo(published);
+    }
+
+    @Test
+    void aLateReservationDoesNotMakeTwoPromotionsShareANumber() {
+        Fault late = new Fault.LateWrite("b", "status", true);
+        Fault slower = new Fault.CutFromStore("c", Fault.Direction.BOTH);
+        s.happens(late, slower);
+        s.happensFor(Duration.ofSeconds(4), new Fault.StopAgent("a"));
+        s.await("the reservation", () -> s.holdsWriteOf("b"));
+        s.ends(slower);
+        String next = s.successorOf("b");
+        s.await("its reservation", () -> s.dcs().status().reservation() != null);
+        ClusterStatus.Reservation reserved = s.dcs().status().reservation();
+
+        s.ends(late);
+        s.pass(Duration.ofMillis(1));
+
+        assertThat(s.dcs().status().reservation()).as("of %s", next).isEqualTo(reserved);
     }
 }
