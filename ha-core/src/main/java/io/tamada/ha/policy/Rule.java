@@ -180,6 +180,8 @@ public enum Rule {
     ASK_SUCCESSORS("checking whether %s can take over"),
     CLEAR_WON_REQUEST("clearing the request that led to this promotion"),
     CLEAR_REQUEST("clearing the switchover or failover request: %s"),
+    BEGIN_SCHEDULED_SWITCHOVER(
+            "the scheduled switchover is due: removing its time from the request"),
     HAND_OVER("switchover: demoting self in favor of %s"),
     WAIT_FOR_CANDIDATE(
             "stopped for a switchover: keeping the leader key until the candidate has all WAL: %s"),

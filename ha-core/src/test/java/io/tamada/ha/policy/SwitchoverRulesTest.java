@@ -301,6 +301,24 @@ class SwitchoverRulesTest {
         leader().switchover("a", "b", WALL.minusSeconds(15)).turn().ends(Rule.HAND_OVER);
     }
 
+    /// Their clocks may be behind the leader's.
+    @Test
+    void the_other_members_see_a_due_switchover_without_its_time() {
+        Given leader = leader().switchover("a", "b", WALL);
+        leader.turn().ends(Rule.HAND_OVER);
+        assertThat(leader.view.failover())
+                .extracting(Versioned::value)
+                .isEqualTo(new FailoverRequest.Switchover(Given.A, Given.B, null));
+    }
+
+    @Test
+    void the_leader_stays_if_it_cannot_tell_them() {
+        leader().switchover("a", "b", WALL)
+                .refuses(Rule.BEGIN_SCHEDULED_SWITCHOVER)
+                .turn()
+                .holds(Rule.BEGIN_SCHEDULED_SWITCHOVER);
+    }
+
     @Test
     void a_scheduled_switchover_whose_time_is_long_over_is_cleared() {
         isCleared(leader().switchover("a", "b", WALL.minusSeconds(16)).turn(), "has passed");

@@ -240,7 +240,8 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
                 && (pending == null || d.hasElapsed(pending.sinceNanos(), d.ttl()));
     }
 
-    /// The leader used its own clock, which may be ahead of the local one.
+    /// Patroni and earlier releases leave the time in a request that they carry out, and their
+    /// clock may be ahead of the local one.
     private static boolean isForLater(DecisionContext d, Instant due) {
         boolean longTurns = d.loopWait().compareTo(CLOCKS_DIFFER) > 0;
         return due.isAfter(d.seen.wall().plus(longTurns ? d.loopWait() : CLOCKS_DIFFER));

@@ -19,6 +19,7 @@ import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,9 @@ public final class SwitchoverRules {
             FailoverRequest request,
             MemberName successor,
             List<MemberName> best) {
+        if (request instanceof Switchover s && s.scheduledAt() != null) {
+            return unschedule(d, s);
+        }
         Duration maxGap =
                 request instanceof Switchover s && !d.standbyCluster() ? s.maxGap() : null;
         var why =
@@ -127,6 +131,19 @@ public final class SwitchoverRules {
                 open
                         ? best.stream().map(MemberName::value).collect(Collectors.joining(" or "))
                         : successor);
+    }
+
+    /// The other members ignore a request that is not due by their own clocks, so only the leader's
+    /// clock may decide.
+    private static Decision unschedule(DecisionContext d, Switchover due) {
+        Versioned<FailoverRequest> key = Objects.requireNonNull(d.storedView().failover());
+        var now = new Switchover(due.leader(), due.candidate(), null, due.maxGap());
+        return d.notYet(Rule.BEGIN_SCHEDULED_SWITCHOVER)
+                ? d.write(
+                        Rule.BEGIN_SCHEDULED_SWITCHOVER,
+                        new DcsEntry.Failover(now),
+                        Precondition.at(key.revision()))
+                : d.holdFor(Duration.ofMillis(200), Rule.BEGIN_SCHEDULED_SWITCHOVER);
     }
 
     /// Returns `primary_stop_timeout` if it applies; otherwise null.
