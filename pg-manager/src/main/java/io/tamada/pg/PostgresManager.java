@@ -25,6 +25,7 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.ArchiveCheck;
@@ -42,11 +43,13 @@ import io.tamada.pg.health.StandbyWatch;
 import io.tamada.pg.health.StorageProbe;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.process.Job;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.ServerRecord;
 import io.tamada.pg.rewind.DivergenceCheck;
 import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.LastUpstream;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
@@ -65,6 +68,8 @@ import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.CopyMark;
+import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.DataLocation;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.timeline.LocalLineage;
@@ -126,6 +131,8 @@ public final class PostgresManager implements PostgresControl {
     private final DivergenceCheck divergence;
     private final LocalLineage lineage = new LocalLineage();
     private final OriginFile origin;
+    private final LastUpstream lastUpstream = new LastUpstream();
+    private final Job flushes;
     private final TargetTimeline target;
     private final Tasks tasks;
     private final Delivery delivery;
@@ -135,6 +142,7 @@ public final class PostgresManager implements PostgresControl {
     private volatile ServerSettings local;
 
     private volatile boolean isPrimary;
+    private volatile boolean copied;
     private volatile DataFacts dataFacts = DataFacts.NONE;
     private volatile @Nullable Long detachedSinceNanos;
 
@@ -169,6 +177,7 @@ public final class PostgresManager implements PostgresControl {
         background = new Background(time);
         standbys = new StandbyWatch(background, session, changes);
         origin = new OriginFile(background);
+        flushes = background.job("copy-mark");
         firstLocation = DataLocation.of(settings.dataDir);
         instance = new PostgresInstance(settings, runner, session);
         storage =
@@ -359,6 +368,8 @@ public final class PostgresManager implements PostgresControl {
             tasks.seenReady(now);
         }
         origin.refresh(now.data);
+        lastUpstream.readOnce(now);
+        copied = new CopyMark(now.data).isSet();
         Lineage promotions = lineage.of(now.data, seen);
         dataFacts =
                 new DataFacts(
@@ -446,6 +457,8 @@ public final class PostgresManager implements PostgresControl {
         return PostgresFacts.builder(this)
                 .asynchronousDefaults(look.hasAsynchronousDefaults())
                 .recoveryConflict(look.hasRecoveryConflict())
+                .copied(copied)
+                .lastUpstream(lastUpstream.current())
                 .hostFault(memory.hostFaults.current(time.nanos()))
                 .build();
     }
@@ -627,6 +640,20 @@ public final class PostgresManager implements PostgresControl {
             callbacks.taskEnds();
             health.taskEnds();
         }
+    }
+
+    @Override
+    public void caughtUp() {
+        DataDirectory data = instance.data;
+        copied = false;
+        if (new CopyMark(data).clear()) {
+            flushes.request(() -> DurableFiles.sync(data.root()));
+        }
+    }
+
+    @Override
+    public boolean isInService(Upstream source, Deadline by) throws InterruptedException {
+        return LastUpstream.isInService(instance, source, by);
     }
 
     @Override

@@ -62,7 +62,6 @@ record SwitchoverDryRun(
                         Set.of());
         for (MemberFacts each : others) {
             Verdict verdict = successor(each, ballot.objections(each.member().name()), rules);
-
             found.add(
                     verdict.isOk() || candidate != null
                             ? verdict
@@ -73,7 +72,6 @@ record SwitchoverDryRun(
         }
         poolers(found);
         Optional<MemberFacts> best = ballot.candidates().stream().findFirst().map(byName::get);
-
         if (best.isEmpty() && candidate == null) {
             found.add(
                     Verdict.problem(
@@ -137,7 +135,6 @@ record SwitchoverDryRun(
 
     /// Describes a candidate, or the first reason why it is not eligible.
     private Verdict successor(MemberFacts facts, List<Objection> objections, Eligibility rules) {
-
         if (objections.isEmpty()) {
             long lag = Math.max(0, end().minus(facts.report().position()));
             return Verdict.ok(

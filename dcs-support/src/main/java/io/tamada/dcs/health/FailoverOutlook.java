@@ -93,7 +93,6 @@ public record FailoverOutlook(
                 .filter(name -> !eligible.contains(name))
                 .forEach(eligible::add);
         eligible.removeIf(name -> !objections.getOrDefault(name.value(), List.of()).isEmpty());
-
         String obstacle = ofCluster(facts, rules, ballot, eligible);
         if (obstacle.isEmpty() && eligible.isEmpty()) {
             obstacle = objections.isEmpty() ? "there is no standby" : sentences(objections);
@@ -224,7 +223,6 @@ public record FailoverOutlook(
                     || !hasFailsafeVotes(
                             facts, reached.and(to -> !routes.fails(from, to, Route.FAILSAFE)));
         });
-
         if (eligible.isEmpty()) {
             return "the requests between the standbys fail, so none would get enough votes";
         }

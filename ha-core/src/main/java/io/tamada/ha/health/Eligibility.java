@@ -2,6 +2,7 @@ package io.tamada.ha.health;
 
 import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeList;
@@ -44,12 +45,15 @@ public record Eligibility(
                     .thenComparingInt(a -> a.tags().failoverPriority())
                     .reversed();
 
+    private static final int WAL_PAGE_BYTES = 8192;
+
     /// The obstacles that make a member's WAL position no evidence of what it has confirmed.
     private static final Set<PromotionObstacle> OF_DATA =
             Set.of(PromotionObstacle.DIVERGED, PromotionObstacle.NOT_CAUGHT_UP);
 
     /// Measures against what the last leader published, as an election does. WAL and timelines that
-    /// hold no acknowledged commit do not count.
+    /// hold no acknowledged commit do not count. Once the leader has gone, positions are final, and
+    /// no lag is allowed behind what the synchronous standbys had confirmed.
     public static Eligibility of(ClusterView view, ClusterSettings settings) {
         Lsn acknowledged = acknowledged(view, settings);
         TimelineHistory.Switch unused = firstUnused(view, settings);
@@ -61,9 +65,17 @@ public record Eligibility(
                 view,
                 settings,
                 acknowledged != null ? acknowledged : view.status().optime(),
-                settings.maximumLagOnFailover(),
+                view.isLeaderless() && isEndOfRecord(acknowledged)
+                        ? 0
+                        : settings.maximumLagOnFailover(),
                 required,
                 view.status().lineage());
+    }
+
+    /// PostgreSQL flushes and sends WAL up to the end of a record or of a page. A standby that has
+    /// confirmed part of a record reports only the start of that record after a restart.
+    private static boolean isEndOfRecord(@Nullable Lsn position) {
+        return position != null && position.value() % WAL_PAGE_BYTES != 0;
     }
 
     /// Returns null unless `/sync` accounts for all commits after that position.
@@ -154,9 +166,14 @@ public record Eligibility(
     private @Nullable String check(Reason reason, MemberName name, Answered a) {
         int on = a.timeline() == null ? 0 : a.timeline().value();
         long lag = position.minus(a.position());
-        String limit = lagMax > 0 ? ", which exceeds maximum_lag_on_failover" : "";
+        String limit =
+                lag > settings.maximumLagOnFailover()
+                        ? ", which exceeds maximum_lag_on_failover"
+                        : position.equals(view.status().acknowledged())
+                                ? ", and lacks WAL that the synchronous standbys have confirmed"
+                                : "";
         // Only a primary maintains the history in the DCS, so it is outdated in a standby cluster.
-        boolean history = !settings.isStandbyCluster();
+        boolean history = !settings.isStandbyCluster() && !wasElectedSince(name);
         return switch (reason) {
             case NOFAILOVER -> a.tags().noFailover() ? "is tagged nofailover" : null;
             case OBSTACLE -> a.watchdogFailed() ? "cannot be promoted: " + obstacles(a) : null;
@@ -200,6 +217,16 @@ public record Eligibility(
                             : null;
             case UNREACHABLE -> null;
         };
+    }
+
+    /// Whether the member has won a later election than the history shows. The history may have
+    /// arrived after that election, and the member may be the only one in the lists that it wrote
+    /// as the winner.
+    private boolean wasElectedSince(MemberName name) {
+        ClusterStatus.Reservation last = view.status().reservation();
+        return last != null
+                && last.member().equals(name)
+                && last.timeline().value() > view.timeline();
     }
 
     private boolean leavesOnlyUnusedTimelines(int on) {

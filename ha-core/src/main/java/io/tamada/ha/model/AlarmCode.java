@@ -25,6 +25,7 @@ public record AlarmCode(String id, Severity severity) {
     public static final AlarmCode NO_PROGRESS = critical("no_progress");
     public static final AlarmCode SLOW_RECOVERY = critical("slow_recovery");
     public static final AlarmCode NO_LEADER = critical("no_leader");
+    public static final AlarmCode LEADER_IN_OTHER_DCS = critical("leader_in_other_dcs");
     public static final AlarmCode NO_MEMBER_HAS_DATA = critical("no_member_has_data");
     public static final AlarmCode DCS_UNREACHABLE = critical("dcs_unreachable");
     public static final AlarmCode LONG_WAIT = critical("long_wait");

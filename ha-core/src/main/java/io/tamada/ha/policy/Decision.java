@@ -33,6 +33,7 @@ public sealed interface Decision {
             case AskPeers _,
                     AskConsent _,
                     AskVotes _,
+                    AskUpstream _,
                     Compare _,
                     Begin _,
                     Cancel _,
@@ -77,6 +78,9 @@ public sealed interface Decision {
 
     /// Check whether the local data can follow a source.
     record Compare(Rule rule, Upstream source) implements Decision {}
+
+    /// Check whether the server that the data directory names still serves this cluster.
+    record AskUpstream(Rule rule, Upstream source) implements Decision {}
 
     /// Perform one conditional write or lease operation on the DCS.
     record Coordinate(Rule rule, CoordinationStep step) implements Decision {}

@@ -112,7 +112,7 @@ public record Memory(
             AgentState.configured(this, null);
             waits = WaitState.NONE;
             requests = RequestState.NONE;
-            cluster = new ClusterState(null, DcsMemory.NONE, cluster.heartbeat(), null);
+            cluster = new ClusterState(null, DcsMemory.NONE, cluster.heartbeat(), null, null);
             start = StartState.NONE;
             rewind = EMPTY.rewind;
             standby = StandbyState.NONE;

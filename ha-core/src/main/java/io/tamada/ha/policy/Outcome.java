@@ -21,6 +21,9 @@ public sealed interface Outcome {
     /// @param certain whether it is certain that no postmaster is running
     record OfFence(boolean certain) implements Outcome {}
 
+    /// Whether the last upstream still serves this cluster.
+    record OfUpstream(boolean inService) implements Outcome {}
+
     /// The decision has no relevant result.
     record None() implements Outcome {}
 

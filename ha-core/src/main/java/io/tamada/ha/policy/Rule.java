@@ -41,6 +41,10 @@ public enum Rule {
             "released the leader key: the local system identifier does not match the cluster"),
     PRIMARY_FIRST(
             "the DCS has no initialize key and this member is a standby: start the agent on the primary first"),
+    ASK_UPSTREAM("the DCS shows no leader: checking whether the last upstream %s is in service"),
+    WAIT_FOR_UPSTREAM("the DCS shows no leader: waiting one ttl for the last upstream %s"),
+    LEADER_IN_OTHER_DCS(
+            "skipping the leader race: this DCS has never had a leader, but the cluster runs on at %s"),
     DELETE_LEFTOVER_KEY("deleting the key /%s of a previous cluster with this name"),
     CLAIM_CLUSTER("writing the system identifier %s to the initialize key"),
 

@@ -117,6 +117,18 @@ public interface PostgresControl extends AutoCloseable {
     /// it, more elections wait for an operator after a restore of the DCS. Returns immediately.
     default void storeTimelineOrigin(TimelineOrigin origin) {}
 
+    /// Ends [PostgresFacts#copied], because the data no longer lacks anything that this member has
+    /// confirmed. Returns immediately.
+    default void caughtUp() {}
+
+    /// Asks the [last upstream][PostgresFacts#lastUpstream] whether it still serves this cluster,
+    /// as its primary or as a standby that receives WAL. Returns by the deadline.
+    ///
+    /// @return also true if a server responds there, but does not say
+    default boolean isInService(Upstream source, Deadline by) throws InterruptedException {
+        return false;
+    }
+
     /// Runs a short operation.
     OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException;
 

@@ -6,6 +6,7 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.TimelineOrigin;
+import io.tamada.ha.model.Upstream;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,8 @@ public final class PostgresFacts {
     private final boolean asynchronousDefaults;
     private final boolean recoveryConflict;
     private final @Nullable HostFault hostFault;
+    private final boolean copied;
+    private final @Nullable Upstream lastUpstream;
 
     private PostgresFacts(Builder b) {
         storageFault = b.storageFault;
@@ -33,6 +36,8 @@ public final class PostgresFacts {
         asynchronousDefaults = b.asynchronousDefaults;
         recoveryConflict = b.recoveryConflict;
         hostFault = b.hostFault;
+        copied = b.copied;
+        lastUpstream = b.lastUpstream;
     }
 
     /// Starts with nothing known.
@@ -57,6 +62,8 @@ public final class PostgresFacts {
                 .asynchronousDefaults(asynchronousDefaults)
                 .hostFault(hostFault)
                 .recoveryConflict(recoveryConflict)
+                .copied(copied)
+                .lastUpstream(lastUpstream)
                 .build();
     }
 
@@ -107,6 +114,19 @@ public final class PostgresFacts {
         return recoveryConflict;
     }
 
+    /// Whether the data was cloned or restored from a backup since the last
+    /// [PostgresControl#caughtUp]. It may then lack WAL that this member has confirmed. The fact
+    /// must survive a restart of the agent and of the host.
+    public boolean copied() {
+        return copied;
+    }
+
+    /// Returns the member that this member's standby streamed from before the agent started; null
+    /// if there is none, or if the data is a copy that was made for another member or cluster.
+    public @Nullable Upstream lastUpstream() {
+        return lastUpstream;
+    }
+
     private List<@Nullable Object> values() {
         return Arrays.asList(
                 storageFault,
@@ -117,7 +137,9 @@ public final class PostgresFacts {
                 commitsWait,
                 asynchronousDefaults,
                 recoveryConflict,
-                hostFault);
+                hostFault,
+                copied,
+                lastUpstream);
     }
 
     @Override
@@ -146,6 +168,8 @@ public final class PostgresFacts {
         private boolean asynchronousDefaults;
         private boolean recoveryConflict;
         private @Nullable HostFault hostFault;
+        private boolean copied;
+        private @Nullable Upstream lastUpstream;
 
         private Builder() {}
 
@@ -191,6 +215,16 @@ public final class PostgresFacts {
 
         public Builder hostFault(@Nullable HostFault value) {
             hostFault = value;
+            return this;
+        }
+
+        public Builder copied(boolean value) {
+            copied = value;
+            return this;
+        }
+
+        public Builder lastUpstream(@Nullable Upstream value) {
+            lastUpstream = value;
             return this;
         }
 

@@ -145,4 +145,14 @@ public class RelayedPostgres implements PostgresControl {
     public void announceRole(boolean leads) {
         server.get().announceRole(leads);
     }
+
+    @Override
+    public void caughtUp() {
+        server.get().caughtUp();
+    }
+
+    @Override
+    public boolean isInService(Upstream source, Deadline by) throws InterruptedException {
+        return server.get().isInService(source, by);
+    }
 }

@@ -75,6 +75,10 @@ final class DecisionExecutor {
                 Divergence found = context.postgres().divergenceFrom(source, peers(seen));
                 evidence = evidence.withDivergence(source, found);
             }
+            case Decision.AskUpstream(_, Upstream source) ->
+                    outcome =
+                            new Outcome.OfUpstream(
+                                    context.postgres().isInService(source, peers(seen)));
             case Decision.Coordinate(_, CoordinationStep step) -> outcome = coordinate(step, seen);
             case Decision.Operate(_, var order) -> {
                 observer.postgresChanged();

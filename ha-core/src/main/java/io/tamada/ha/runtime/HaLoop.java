@@ -126,6 +126,7 @@ final class HaLoop {
                 case Decision.AskPeers _,
                         Decision.AskConsent _,
                         Decision.AskVotes _,
+                        Decision.AskUpstream _,
                         Decision.Compare _,
                         Decision.Coordinate _,
                         Decision.Operate _,
@@ -152,6 +153,7 @@ final class HaLoop {
         statusPublisher.showChange(seen, step);
         if (step.decision() instanceof Decision.AskPeers
                 || step.decision() instanceof Decision.AskVotes
+                || step.decision() instanceof Decision.AskUpstream
                 || step.decision() instanceof Decision.Compare) {
             statusPublisher.beforeWait(seen);
         }

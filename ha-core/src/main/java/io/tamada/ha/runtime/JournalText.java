@@ -88,6 +88,8 @@ final class JournalText {
             case Outcome.OfOrder(OrderResult.NeedsRestart(String why)) -> "needs a restart: " + why;
             case Outcome.OfOrder(OrderResult.Failed(String problem)) -> "failed: " + problem;
             case Outcome.OfGuard(boolean ok) -> ok ? "done" : "failed";
+            case Outcome.OfUpstream(boolean inService) ->
+                    inService ? "in service" : "out of service";
             case Outcome.OfFence(boolean certain) ->
                     certain ? "PostgreSQL is stopped" : "PostgreSQL may still be running";
         };

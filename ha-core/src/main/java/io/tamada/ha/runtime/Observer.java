@@ -18,6 +18,7 @@ import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.lease.WriteAuthority;
+import io.tamada.ha.policy.standby.CopiedData;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
@@ -187,6 +188,9 @@ final class Observer {
         TimelineOrigin origin = upgrade.suspendsFailover() ? null : Origins.toStore(seen);
         if (origin != null) {
             context.postgres().storeTimelineOrigin(origin);
+        }
+        if (facts.copied() && !CopiedData.isBehind(seen)) {
+            context.postgres().caughtUp();
         }
         return seen;
     }

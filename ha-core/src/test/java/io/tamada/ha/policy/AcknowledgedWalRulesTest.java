@@ -81,11 +81,32 @@ class AcknowledgedWalRulesTest {
                 .turn()
                 .holds(Rule.NOT_THE_HEALTHIEST)
                 .because("maximum_lag_on_failover");
-        acknowledged(race(1200), 1100)
-                .history(1000)
+        acknowledged(race(1200), 1000)
+                .history(900)
                 .turn()
                 .holds(Rule.NOT_THE_HEALTHIEST)
                 .because("behind the cluster timeline");
+    }
+
+    @Test
+    void no_lag_is_allowed_behind_what_was_confirmed() {
+        acknowledged(race(1200), 1001)
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST)
+                .because("have confirmed");
+    }
+
+    /// After a restart a standby reports the start of a record that it has received in part.
+    @Test
+    void the_limit_applies_behind_a_position_that_may_be_inside_a_record() {
+        acknowledged(race(9000), 8192).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_loss_that_an_operator_has_accepted_does_not_count_again() {
+        Given a = acknowledged(race(1200), 1100).failoverTo("a");
+        a.turn().ends(Rule.PROMOTE);
+        assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(1000));
     }
 
     @Test

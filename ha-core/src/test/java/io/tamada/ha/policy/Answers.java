@@ -54,6 +54,11 @@ final class Answers {
         return watchdogFailed();
     }
 
+    Answers withoutDcs() {
+        obstacles.add(PromotionObstacle.DCS_UNREACHABLE);
+        return this;
+    }
+
     Answers tag(String name, Object value) {
         tags.put(name, value);
         return this;

@@ -507,6 +507,42 @@ class ElectionRulesTest {
     }
 
     @Test
+    void a_preference_expires_after_one_ttl() {
+        Given a = race().peer("c", standbyAt(1000).tag("failover_priority", 2));
+        a.later(Given.TTL.minusSeconds(1)).turn().ends(Rule.NOT_THE_HEALTHIEST);
+        a.later(Duration.ofSeconds(1)).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_peer_that_is_ahead_and_cannot_reach_the_dcs_is_awaited_for_one_ttl() {
+        for (Given a :
+                new Given[] {
+                    race().peer("c", standbyAt(1001).withoutDcs()),
+                    race().peer("c", standbyAt(1001)).store(v -> v.withoutMember(Given.C))
+                }) {
+            a.turn().ends(Rule.NOT_THE_HEALTHIEST).because("cannot reach the DCS");
+            a.later(Given.TTL).turn().passes(Rule.WIN_RACE);
+        }
+    }
+
+    @Test
+    void that_wait_begins_again_after_an_outage_of_the_dcs() {
+        Given a = race().peer("c", standbyAt(1001).withoutDcs());
+        a.turn();
+        a.later(Given.TTL).storeSilent().turn();
+        a.storeReturns().turn().ends(Rule.NOT_THE_HEALTHIEST);
+    }
+
+    @Test
+    void a_peer_on_an_earlier_timeline_is_not_preferred() {
+        race().history(1000)
+                .postgres(standby(2, 1000, Upstream.none(), null))
+                .peer("c", standbyAt(1000).tag("failover_priority", 2))
+                .turn()
+                .passes(Rule.WIN_RACE);
+    }
+
+    @Test
     void an_equal_priority_keeps_nobody_back() {
         race().tag("failover_priority", 2)
                 .peer("c", standbyAt(1000).tag("failover_priority", 2))

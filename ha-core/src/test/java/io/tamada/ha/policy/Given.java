@@ -113,6 +113,7 @@ final class Given {
     private Duration peerDelay = Duration.ZERO;
     private Memory memory;
     private boolean configured = true;
+    private Consumer<Given> afterGrant = _ -> {};
 
     private final Map<MemberName, PeerAnswer> peers = new HashMap<>();
     private final Map<MemberName, Consent> consents = new HashMap<>();
@@ -666,6 +667,12 @@ final class Given {
         return this;
     }
 
+    /// What has changed in the DCS by the time that the lease is granted.
+    Given afterGrant(Consumer<Given> change) {
+        afterGrant = change;
+        return this;
+    }
+
     Given deniesLease(Rule rule) {
         return leaseSays(rule, new LeaseResult.Refused("another has it"));
     }
@@ -709,6 +716,8 @@ final class Given {
                         .asynchronousDefaults(asynchronousDefaults)
                         .recoveryConflict(recoveryConflict)
                         .hostFault(hostFault)
+                        .copied(copied)
+                        .lastUpstream(lastUpstream)
                         .build(),
                 new UpgradeView(UpgradeCodec.decode(view), view.systemId(), local, orphaned, step),
                 Sites.of(view, A),
@@ -725,6 +734,9 @@ final class Given {
     boolean commitsWait;
     boolean asynchronousDefaults;
     boolean recoveryConflict;
+    boolean copied;
+    boolean upstreamInService;
+    @Nullable Upstream lastUpstream;
     private UpgradeView.@Nullable Run step;
 
     Given upgrade(UpgradeRecord record) {
@@ -848,6 +860,7 @@ final class Given {
                 evidence = evidence.withDivergence(source, divergence);
                 yield Outcome.NONE;
             }
+            case Decision.AskUpstream _ -> new Outcome.OfUpstream(upstreamInService);
             case Decision.Operate(Rule rule, var order) -> {
                 OrderResult result = orders.getOrDefault(rule, OrderResult.DONE);
                 if (result instanceof OrderResult.Done
@@ -889,6 +902,7 @@ final class Given {
                 if (answer instanceof LeaseResult.Granted) {
                     lease = ScriptedStore.lease(A, TTL, now + TTL.toNanos());
                     leader("a");
+                    afterGrant.accept(this);
                 }
                 yield new Outcome.OfLease(answer);
             }

@@ -116,7 +116,11 @@ final class Remembered {
                         from.requests().abandonedStop(),
                         from.requests().pending()),
                 new ClusterState(
-                        lastHealthy, dcs, from.cluster().heartbeat(), from.cluster().leaderProbe()),
+                        lastHealthy,
+                        dcs,
+                        from.cluster().heartbeat(),
+                        from.cluster().leaderProbe(),
+                        from.cluster().upstreamServedNanos()),
                 new BootstrapState(bootstrap, from.bootstrap().idleClaim()),
                 new StartState(
                         recovering,
@@ -126,7 +130,8 @@ final class Remembered {
                         startOwed,
                         from.start().attempts()),
                 rewind,
-                new StandbyState(stream, wal, slotCopy, clonedForWalNanos),
+                new StandbyState(
+                        stream, wal, slotCopy, clonedForWalNanos, from.standby().catchUpTo()),
                 new ElectionState(
                         backoffSinceNanos,
                         generation,

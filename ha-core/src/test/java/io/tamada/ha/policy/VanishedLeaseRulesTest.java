@@ -144,6 +144,14 @@ class VanishedLeaseRulesTest {
     }
 
     @Test
+    void the_wait_counts_towards_that_for_a_member_without_the_dcs() {
+        Given candidate = candidate().peer("b", standbyAt(2000)).later(Duration.ofSeconds(60));
+        candidate.turn().holds(Rule.WAIT_FOR_LEASE_END);
+        candidate.later(Duration.ofSeconds(29)).turn().holds(Rule.WAIT_FOR_LEASE_END);
+        candidate.later(Duration.ofSeconds(1)).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
     void the_wait_ends_when_the_holder_says_that_it_has_stopped() {
         candidate().member("b", m -> m.state(PostgresState.STOPPED)).turn().passes(Rule.WIN_RACE);
     }

@@ -18,6 +18,7 @@ import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ReplicaMethod;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.storage.CopyMark;
 import io.tamada.pg.storage.DataRemoval;
 import io.tamada.pg.storage.Intent;
 import java.io.IOException;
@@ -289,6 +290,7 @@ public final class Cloning {
         Files.deleteIfExists(instance.data.file("promote"));
         Files.deleteIfExists(instance.data.file("postmaster.pid"));
         instance.files.markStandby(instance.version());
+        new CopyMark(instance.data).set();
         instance.data.sync();
         instance.intents.delete();
         memory.creation.hasCreated(replacement.intent());

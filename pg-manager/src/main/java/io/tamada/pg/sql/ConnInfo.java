@@ -4,6 +4,8 @@ import io.tamada.pg.Credentials;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A libpq connection string, built key by key and written in a fixed order.
@@ -42,6 +44,8 @@ public final class ConnInfo {
                     "sslpassword", 130_000,
                     "sslcrldir", 140_000,
                     "sslnegotiation", 170_000);
+
+    private static final Pattern PAIR = Pattern.compile("(\\w+)=((?:\\\\.|[^ \\\\])*+)");
 
     private final Map<String, String> pairs = new LinkedHashMap<>();
 
@@ -88,6 +92,17 @@ public final class ConnInfo {
             }
         }
         return text.toString();
+    }
+
+    /// Returns a value from a string that Tamada or Patroni has written; null if it has none.
+    public static @Nullable String value(String text, String key) {
+        Matcher pair = PAIR.matcher(text);
+        while (pair.find()) {
+            if (pair.group(1).equals(key)) {
+                return pair.group(2).replaceAll("\\\\(.)", "$1");
+            }
+        }
+        return null;
     }
 
     private static String escaped(String value) {

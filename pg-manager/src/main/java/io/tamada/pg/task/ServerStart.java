@@ -23,6 +23,7 @@ import io.tamada.pg.server.TemporaryLogin;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.storage.CopyMark;
 import io.tamada.pg.timeline.LeaderHistory;
 import io.tamada.pg.timeline.ResentSegment;
 import java.io.IOException;
@@ -162,6 +163,7 @@ public final class ServerStart {
             case Mode.Standby(Upstream upstream, boolean leading) -> {
                 ServerRole.Source source = new ServerRole.Source(upstream, leading);
                 new Backlog(instance).record();
+                new CopyMark(instance.data).keep();
                 if (RecoverySettings.readsArchive(instance.settings, memory.ordered.cluster())) {
                     LeaderHistory.fetch(instance, upstream);
                 }

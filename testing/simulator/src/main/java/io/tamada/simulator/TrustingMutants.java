@@ -12,6 +12,7 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.RelayedPostgres;
 import java.time.Duration;
@@ -34,18 +35,10 @@ final class TrustingMutants {
                 PolicyMutant.seeing(
                         "switchover-unchecked",
                         "the successor in a switchover is assumed to have all WAL",
-                        o ->
-                                o.lease() != null
-                                        ? Lies.peers(
-                                                o, a -> Lies.at(a, a.position().plus(1L << 40)))
-                                        : Lies.view(
-                                                o,
-                                                b ->
-                                                        b.build().failover() == null
-                                                                ? b
-                                                                : b.status(ClusterStatus.UNKNOWN))),
+                        TrustingMutants::successorHasAll),
                 new TrustsFoundKey(),
                 new WithoutIdentity(Variant.PRODUCTION),
+                new TrustsCopy(),
                 replacing(
                         "override-unseen",
                         "/sync keeps its standbys while commits do not wait for them",
@@ -71,6 +64,18 @@ final class TrustingMutants {
                                         facts.location(),
                                         facts.history(),
                                         DataFacts.Interrupted.NOTHING)));
+    }
+
+    private static Observation successorHasAll(Observation o) {
+        if (o.lease() != null && !(o.postgres() instanceof LocalPostgres.Standby)) {
+            return Lies.peers(o, a -> Lies.at(a, a.position().plus(1L << 40)));
+        }
+        ClusterStatus.Reservation reserved = o.viewOrEmpty().status().reservation();
+        ClusterStatus none =
+                reserved == null
+                        ? ClusterStatus.UNKNOWN
+                        : ClusterStatus.UNKNOWN.withReservation(reserved);
+        return o.viewOrEmpty().failover() == null ? o : Lies.view(o, b -> b.status(none));
     }
 
     /// A mutant that replaces the decisions of one rule.
@@ -113,6 +118,29 @@ final class TrustingMutants {
                                 name(),
                                 List.of())
                         : step;
+            };
+        }
+    }
+
+    private record TrustsCopy() implements Variant {
+        @Override
+        public String name() {
+            return "copy-keeps-its-vote";
+        }
+
+        @Override
+        public String sentence() {
+            return "a restored standby counts for what its earlier data had confirmed";
+        }
+
+        @Override
+        public PostgresControl postgres(PostgresControl server) {
+            return new RelayedPostgres(server) {
+                @Override
+                public PostgresFacts facts() {
+                    caughtUp();
+                    return super.facts();
+                }
             };
         }
     }

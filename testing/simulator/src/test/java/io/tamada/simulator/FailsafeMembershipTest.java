@@ -255,6 +255,7 @@ class FailsafeMembershipTest {
     void aCandidateDoesNotWaitForAMemberThatIsNotListed() {
         Scenario s = losePrimaryWhileBestCandidateIsUnlisted(Variant.PRODUCTION);
         assertThat(s.primary()).isEqualTo("b");
+        assertThat(s.decisions("b", Rule.NOT_THE_HEALTHIEST)).isEmpty();
         assertThat(s.decisions("b", Rule.WIN_RACE).getFirst().seen().evidence().peers())
                 .hasEntrySatisfying(
                         MemberName.of("c"),
@@ -264,9 +265,8 @@ class FailsafeMembershipTest {
     }
 
     @Test
-    void waitingForAMemberThatIsNotListedWouldLeaveTheClusterWithoutALeader() {
+    void waitingForAMemberThatIsNotListedWouldDelayTheFailover() {
         Scenario s = losePrimaryWhileBestCandidateIsUnlisted(DEFERS_TO_UNLISTED_MEMBER);
-        assertThat(s.leaseHolder()).isNull();
         assertThat(s.decisions("b", Rule.NOT_THE_HEALTHIEST).getLast().step().says())
                 .contains("c has equally tolerable WAL position and priority 2");
     }

@@ -230,21 +230,38 @@ class RelaxedRulesTest {
                         true));
     }
 
-    /// `a` is demoted with WAL that no standby has. It responds to them, but is late at the DCS.
-    private static String leaderAfterAnOutage(Variant variant, long aheadBytes) {
+    /// `a` is demoted with WAL that no standby has, while nobody reaches the DCS.
+    private static Scenario outage(Variant variant, long aheadBytes) {
         Scenario s = strict(variant);
         s.stopClients();
         s.passTtls(1);
         s.happens(new Fault.StopStreaming("b"), new Fault.StopStreaming("c"));
         s.pass(Duration.ofSeconds(1));
         s.postgres("a").writeUncommitted(aheadBytes);
-        s.happens(new Fault.CutFromStore("a", Direction.BOTH));
-        s.happensFor(Duration.ofSeconds(2L * Scenario.TTL), new Fault.SilentStore());
-        s.passTtls(5);
+        s.happens(new Fault.CutFromStore("a", Direction.BOTH), new Fault.SilentStore());
+        s.passTtls(2);
+        return s;
+    }
+
+    /// `a` responds to the standbys, but reaches the DCS this much later than they do.
+    private static String leaderIfLate(Scenario s, int seconds) {
+        s.ends(new Fault.SilentStore());
+        s.pass(Duration.ofSeconds(seconds));
         s.ends(new Fault.CutFromStore("a", Direction.BOTH));
         s.passTtls(1);
         assertThat(s.broken()).isEmpty();
         return s.primary();
+    }
+
+    /// The DCS is back for a moment, so the wait for the end of the lease is over when it returns.
+    private static String leaderAfterAnOutage(Variant variant, long aheadBytes) {
+        Scenario s = outage(variant, aheadBytes);
+        s.ends(new Fault.SilentStore());
+        s.awaitDecision("b", Rule.WAIT_FOR_LEASE_END);
+        s.pass(Duration.ofSeconds(10));
+        s.happens(new Fault.SilentStore());
+        s.passTtls(1);
+        return leaderIfLate(s, 18);
     }
 
     @Test
@@ -252,6 +269,13 @@ class RelaxedRulesTest {
         assertThat(leaderAfterAnOutage(Variant.PRODUCTION, 37_000_000)).isEqualTo("a");
         assertThat(leaderAfterAnOutage(Variant.PRODUCTION, 500_000)).isNotEqualTo("a");
         assertThat(leaderAfterAnOutage(Mutants.named("former-leader-passed-over"), 37_000_000))
+                .isNotEqualTo("a");
+    }
+
+    @Test
+    void aFormerLeaderThatCannotReachTheDcsIsAwaitedForOneTtl() {
+        assertThat(leaderIfLate(outage(Variant.PRODUCTION, 37_000_000), 18)).isEqualTo("a");
+        assertThat(leaderIfLate(outage(Variant.PRODUCTION, 37_000_000), Scenario.TTL + 12))
                 .isNotEqualTo("a");
     }
 

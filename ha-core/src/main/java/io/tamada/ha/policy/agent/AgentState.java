@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param wasPaused whether the last cycle ran in maintenance mode
 /// @param configured the settings last applied to PostgreSQL; null if they must be applied
 /// @param startedWithoutStore whether this agent started a standby because the DCS was unreachable
+///   or empty
 /// @param dcsSinceNanos since when every cycle has reached the DCS; null if the last one has not
 public record AgentState(
         @Nullable Long firstTurnNanos,

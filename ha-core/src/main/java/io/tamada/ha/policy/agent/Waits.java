@@ -17,6 +17,7 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.bootstrap.IdentityRules;
+import io.tamada.ha.policy.bootstrap.UnseenLeader;
 import io.tamada.ha.policy.election.Candidates;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
@@ -48,7 +49,8 @@ public final class Waits {
                     Rule.EMPTY_IN_PAUSE,
                     Rule.NO_RACE_IN_PAUSE,
                     Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE,
-                    Rule.RACE_BACKOFF);
+                    Rule.RACE_BACKOFF,
+                    Rule.WAIT_FOR_UPSTREAM);
 
     private Waits() {}
 
@@ -84,6 +86,9 @@ public final class Waits {
     /// Returns the alarm for a long wait; null if the member is in a steady state, makes progress
     /// or has waited only briefly.
     public static @Nullable Problem problem(Observation seen, Step step) {
+        if (step.decision().rule() == Rule.LEADER_IN_OTHER_DCS) {
+            return UnseenLeader.problem(seen, step.says());
+        }
         ServerHealth.Progress progress = seen.health().progress();
         if (progress != null) {
             return ofWork(seen, progress);

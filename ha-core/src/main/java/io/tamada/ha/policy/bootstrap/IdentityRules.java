@@ -31,7 +31,7 @@ public record IdentityRules(DecisionContext d, ClusterView view) {
         if (cluster == null) {
             return unclaimed(local);
         }
-        return cluster.equals(local) ? null : foreign(local, cluster);
+        return cluster.equals(local) ? new UnseenLeader(d, view).decide() : foreign(local, cluster);
     }
 
     /// Without a host fault the control file is damaged, so another member must become the leader.
@@ -78,6 +78,7 @@ public record IdentityRules(DecisionContext d, ClusterView view) {
         }
         Precondition when = BootstrapRules.unlessFinishedElsewhere(view);
         return d.first(
+                new UnseenLeader(d, view)::decide,
                 () -> isNewIncarnation() ? LeftoverKeys.delete(d, view) : null,
                 () -> d.write(Rule.CLAIM_CLUSTER, new DcsEntry.Initialize(local), when, local));
     }

@@ -50,7 +50,6 @@ public record LeaderProbe(MemberName leader, long sentNanos, long endedNanos, bo
             boolean unreachable = d.answerOf(last.holder()) instanceof PeerAnswer.Silent;
             ClusterState.probed(d, new LeaderProbe(last.holder(), sent, now, unreachable));
         }
-
         return request;
     }
 

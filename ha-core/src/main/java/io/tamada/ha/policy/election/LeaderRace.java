@@ -255,11 +255,23 @@ record LeaderRace(
         return awaited.isEmpty() ? acquire() : d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
     }
 
-    /// The time without a leader counts only while this member has reached the DCS. The members do
-    /// not all get it back at the same instant.
+    /// The members do not all get the DCS back at the same instant, so time counts only while this
+    /// one has reached it. A member that is not ready has had its ttl if the wait for the end of
+    /// the lease took that long.
     private Ballot ballot(Collection<Peer> peers) {
-        boolean overdue =
-                d.raceLasts(d.ttl()) && d.hasLasted(d.memory.agent.dcsSinceNanos(), d.ttl());
+        boolean connected = d.hasLasted(d.memory.agent.dcsSinceNanos(), d.ttl());
+        Ballot ballot = ballot(peers, connected && d.raceLasts(d.ttl()));
+        Heartbeat last = d.memory.cluster.heartbeat();
+        return connected
+                        && last != null
+                        && d.hasLasted(last.vanishedNanos(), d.ttl())
+                        && ballot.result() instanceof Ballot.Blocked blocked
+                        && blocked.veto() == Veto.NOT_READY
+                ? ballot(peers, true)
+                : ballot;
+    }
+
+    private Ballot ballot(Collection<Peer> peers, boolean overdue) {
         ClusterView before = d.memory.cluster.lastHealthy();
         return Ballot.election(
                 Candidates.eligibility(d, view),
@@ -278,7 +290,7 @@ record LeaderRace(
                                 d.seen, d.memory.rewind, d.memory.cluster.lastHealthy());
         return branch != null
                 ? branch
-                : ballot(List.of()).objections(d.me()).stream()
+                : ballot(List.of(), false).objections(d.me()).stream()
                         .filter(o ->
                                 o.reason() != Reason.NOT_IN_FAILSAFE
                                         && o.reason() != Reason.NOT_SYNCHRONOUS)

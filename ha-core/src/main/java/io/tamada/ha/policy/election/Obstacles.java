@@ -6,6 +6,7 @@ import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.recovery.ConnectionRules;
 import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.policy.standby.CopiedData;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -30,7 +31,6 @@ public final class Obstacles {
 
     /// @param memory the state left by the last HA cycle
     public static Set<PromotionObstacle> of(Observation seen, Memory memory) {
-
         Set<PromotionObstacle> found = EnumSet.noneOf(PromotionObstacle.class);
         if (!seen.watchdogHealthy()) {
             found.add(PromotionObstacle.WATCHDOG);
@@ -46,6 +46,9 @@ public final class Obstacles {
         }
         if (seen.lease() == null && memory.election().staysOutAt(seen.now())) {
             found.add(PromotionObstacle.BACKOFF);
+        }
+        if (CopiedData.isBehind(seen)) {
+            found.add(PromotionObstacle.NOT_CAUGHT_UP);
         }
         if (seen.view() == null) {
             found.add(PromotionObstacle.DCS_UNREACHABLE);

@@ -57,6 +57,12 @@ public final class Timelines {
         ClusterStatus.Reservation reservation = new ClusterStatus.Reservation(next, d.me());
         LeaderState.reserves(d, new LeaderState.UnusedNumber(reservation, last));
         ClusterStatus status = view.status().withReservation(reservation);
+        Lsn acknowledged = status.acknowledged();
+        if (acknowledged != null && acknowledged.isAfter(standby.position())) {
+            // An operator has accepted this loss, which must not exclude this member from the next
+            // election.
+            status = status.withAcknowledged(standby.position());
+        }
         return d.overwrite(Rule.RESERVE_TIMELINE, new DcsEntry.Status(status), next);
     }
 

@@ -61,7 +61,6 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         if (!postgres.isUp() && showsLaterLeader()) {
             return giveUp(Rule.SUPERSEDED, "another member has led since this server stopped");
         }
-
         Collection<Peer> peers = Candidates.members(d.me(), view).values();
         Decision question = d.askMissing(Rule.ASK_PEERS, peers);
         if (question != null) {

@@ -231,7 +231,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                 : d.hasLasted(d.memory.waits.unsettled(), SETTLING) ? SOON : VERY_SOON;
     }
 
-    /// Whether the standby streams on the leader's timeline, or has no upstream.
+    /// Whether the standby streams on the leader's timeline and is no copy that catches up, or has
+    /// no upstream.
     private boolean isSettled() {
         if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)
                 || d.upstream(view, leader).isNone()) {
@@ -239,7 +240,10 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         }
         MemberStatus leading = view.member(leader);
         boolean promoted = leading == null || leading.isPrimary() || d.standbyCluster();
-        return standby.isStreaming() && promoted && !isOnNewerTimeline(leading, standby);
+        return standby.isStreaming()
+                && promoted
+                && !CopiedData.isBehind(d.seen)
+                && !isOnNewerTimeline(leading, standby);
     }
 
     private static boolean isOnNewerTimeline(@Nullable MemberStatus member, LocalPostgres local) {

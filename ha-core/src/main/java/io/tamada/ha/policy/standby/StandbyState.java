@@ -15,13 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// @param wal null while the server does not respond
 /// @param slotCopy the last attempt to copy logical slots
 /// @param clonedForWalNanos when the member was last reinitialized because of missing WAL
+/// @param catchUpTo the position that [CopiedData] must reach; null if there is none
 public record StandbyState(
         StreamMemory stream,
         @Nullable WalProgress wal,
         @Nullable SlotCopy slotCopy,
-        @Nullable Long clonedForWalNanos) {
+        @Nullable Long clonedForWalNanos,
+        @Nullable Lsn catchUpTo) {
 
-    public static final StandbyState NONE = new StandbyState(StreamMemory.NONE, null, null, null);
+    public static final StandbyState NONE =
+            new StandbyState(StreamMemory.NONE, null, null, null, null);
 
     /// @param position the position at the start of this cycle
     /// @param compared whether the previous cycle had a position too
@@ -46,22 +49,28 @@ public record StandbyState(
                 };
         d.memory.standby =
                 new StandbyState(
-                        StarvedStandby.remembered(d), wal, s.slotCopy, s.clonedForWalNanos);
+                        StarvedStandby.remembered(d),
+                        wal,
+                        s.slotCopy,
+                        s.clonedForWalNanos,
+                        CopiedData.target(d.seen));
     }
 
     static void repairs(DecisionContext d, StreamMemory stream) {
         StandbyState s = d.memory.standby;
-        d.memory.standby = new StandbyState(stream, s.wal, s.slotCopy, s.clonedForWalNanos);
+        d.memory.standby =
+                new StandbyState(stream, s.wal, s.slotCopy, s.clonedForWalNanos, s.catchUpTo);
     }
 
     public static void copiesSlots(DecisionContext d, SlotCopy attempt) {
         StandbyState s = d.memory.standby;
-        d.memory.standby = new StandbyState(s.stream, s.wal, attempt, s.clonedForWalNanos);
+        d.memory.standby =
+                new StandbyState(s.stream, s.wal, attempt, s.clonedForWalNanos, s.catchUpTo);
     }
 
     static void clonesForWal(DecisionContext d, @Nullable Long atNanos) {
         StandbyState s = d.memory.standby;
-        d.memory.standby = new StandbyState(s.stream, s.wal, s.slotCopy, atNanos);
+        d.memory.standby = new StandbyState(s.stream, s.wal, s.slotCopy, atNanos, s.catchUpTo);
     }
 
     public static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {

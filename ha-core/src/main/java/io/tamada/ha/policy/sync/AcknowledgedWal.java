@@ -4,7 +4,6 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.WalSender;
 import io.tamada.ha.policy.DecisionContext;
 import java.util.Comparator;
 import java.util.List;
@@ -32,10 +31,10 @@ public final class AcknowledgedWal {
             return null;
         }
         List<Lsn> confirmed =
-                p.server().senders().stream()
-                        .filter(sender -> names.lists(sender.applicationName()))
-                        .map(WalSender::flush)
+                names.members().stream()
+                        .map(name -> d.memory.replication.streams().of(name.value()))
                         .filter(Objects::nonNull)
+                        .map(Streams.Stream::confirmed)
                         .sorted(Comparator.reverseOrder())
                         .toList();
         Lsn now = confirmed.size() < names.number() ? Lsn.ZERO : confirmed.get(names.number() - 1);

@@ -3,6 +3,9 @@ package io.tamada.ha.policy.sync;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Evidence;
@@ -51,17 +54,22 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
         Streams before =
                 start.equals(serverStart) ? this : new Streams(start, d.seen.now(), Map.of());
         Map<String, Stream> now = new HashMap<>();
-        before.byName.forEach((name, stream) ->
-                now.put(
-                        name,
-                        new Stream(
-                                stream.confirmed, null, false, d.since(stream.endedNanos, true))));
         // Other clients come and go under any name, so only the members' streams are remembered.
         ClusterView view = d.seen.viewOrEmpty();
-        Set<String> members = new HashSet<>();
-        view.members().keySet().forEach(member -> members.add(key(member.value())));
-        view.sync().value().standbys().forEach(member -> members.add(key(member.value())));
-        now.keySet().retainAll(members);
+        Set<MemberName> members = new HashSet<>(view.members().keySet());
+        members.addAll(view.sync().value().standbys());
+        for (MemberName member : members) {
+            Stream last = before.of(member.value());
+            if (last != null) {
+                now.put(
+                        key(member.value()),
+                        new Stream(
+                                lastConfirmed(p, member, last),
+                                null,
+                                false,
+                                d.since(last.endedNanos, true)));
+            }
+        }
         for (WalSender sender : p.server().senders()) {
             Lsn confirmed = sender.flush();
             if (sender.isStreaming() && confirmed != null) {
@@ -70,6 +78,22 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
             }
         }
         return new Streams(start, before.sinceNanos, now);
+    }
+
+    /// A stream that has just ended may have confirmed more than the last probe showed, and its
+    /// slot keeps that position. Later the slot proves nothing, because it may have been created
+    /// again.
+    private static Lsn lastConfirmed(LocalPostgres.Primary p, MemberName member, Stream stream) {
+        SlotFacts slot = p.server().slots().get(SlotNames.of(member));
+        Lsn confirmed =
+                stream.endedNanos == null
+                                && slot != null
+                                && !slot.logical()
+                                && slot.position() != null
+                        ? Lsn.max(stream.confirmed, slot.position())
+                        : stream.confirmed;
+        // A diverged standby reports WAL that this server does not have yet.
+        return confirmed.isAfter(p.position()) ? p.position() : confirmed;
     }
 
     private static Stream open(DecisionContext d, @Nullable Stream last, Lsn confirmed, Lsn end) {

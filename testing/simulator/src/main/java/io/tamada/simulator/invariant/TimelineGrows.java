@@ -4,6 +4,8 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.simulator.world.Branch;
 import io.tamada.simulator.world.PostgresServer;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Invariant 4: a leader continues the cluster's history. It has no WAL outside the last
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 public final class TimelineGrows extends Watching {
 
+    private final Map<String, Branch> unknownAtElection = new HashMap<>();
     private @Nullable Branch history;
     private @Nullable Branch forgiven;
     private long begunNanos;
@@ -22,13 +25,24 @@ public final class TimelineGrows extends Watching {
 
     public TimelineGrows(Judgement judgement) {
         super(judgement);
+        world().store().observe(this::changed);
+    }
+
+    /// What counts is what the DCS had at the election: the history may arrive after it.
+    private void changed(String key, @Nullable String holder) {
+        Branch known = history;
+        if (key.equals("leader") && holder != null && known != null && couldNotBeKnown(known)) {
+            unknownAtElection.put(holder, known);
+        }
     }
 
     @Override
     public void promoting(PostgresServer server, Branch branch, long position) {
         Branch known = history;
         if (known != null
-                && (couldNotBeKnown(known) || judgement().isSuccessor(server.machine()))) {
+                && (couldNotBeKnown(known)
+                        || unknownAtElection.get(server.machine().member().value()) == known
+                        || judgement().isSuccessor(server.machine()))) {
             forgiven = known;
         }
         if (known != null

@@ -29,6 +29,10 @@ public final class DataDirectory {
     ControlData.@Nullable Shutdown shutdown;
     boolean standbySignal;
     boolean backupLabel;
+
+    /// Whether the agent has marked the data as a copy that must catch up.
+    boolean copied;
+
     Upstream upstream = Upstream.none();
     String synchronousStandbyNames = "";
     int newestTimeline = 1;
@@ -70,6 +74,7 @@ public final class DataDirectory {
         this.systemId = source.systemId;
         follow(source);
         this.oldest = source.position;
+        this.copied = true;
     }
 
     /// Adopts the source's WAL history, as a base backup or a rewind does.

@@ -81,7 +81,7 @@ final class Looks {
                 false,
                 streams ? "streaming" : null,
                 data.upstream,
-                streams ? position : null);
+                source != null && streams ? source.sourceEnd() : null);
     }
 
     private static LocalPostgres.Primary primary(PostgresServer server) {

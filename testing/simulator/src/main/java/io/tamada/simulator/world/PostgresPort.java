@@ -358,9 +358,19 @@ public final class PostgresPort implements PostgresControl {
 
     @Override
     public PostgresFacts facts() {
+        DataDirectory data = server.disk();
         return PostgresFacts.builder(this)
+                .copied(data != null && data.copied)
                 .recoveryConflict(server.phase() == Phase.STANDBY && server.replay().hasConflict())
                 .build();
+    }
+
+    @Override
+    public void caughtUp() {
+        DataDirectory data = server.disk();
+        if (data != null) {
+            data.copied = false;
+        }
     }
 
     @Override

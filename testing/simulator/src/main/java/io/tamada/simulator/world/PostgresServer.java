@@ -314,6 +314,7 @@ public final class PostgresServer {
             return false;
         }
         backup.backupLabel = labeled;
+        backup.copied = labeled;
         data = backup;
         backup = null;
         return true;

@@ -1,5 +1,6 @@
 package io.tamada.simulator.world;
 
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Upstream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ final class Replication {
     private boolean streaming;
     private boolean inFlight;
     private long confirmed;
+    private @Nullable Lsn sourceEnd;
     private @Nullable Long blockedSince;
 
     Replication(World world, PostgresServer source, PostgresServer standby) {
@@ -41,6 +43,11 @@ final class Replication {
     /// The standby's flush position, as known to the source.
     long confirmed() {
         return confirmed;
+    }
+
+    /// The end of the source's WAL, as the last message gave it; null before the first.
+    @Nullable Lsn sourceEnd() {
+        return sourceEnd;
     }
 
     /// Whether the standby has caught up once, and so can confirm synchronous commits.
@@ -126,6 +133,7 @@ final class Replication {
 
     private void send(long bytes, Runnable arrival) {
         inFlight = true;
+        Lsn end = Lsn.of(source.data().position);
         long delay = world.network().delayNanos(source.machine().name(), standbyName());
         world.scheduler()
                 .in(
@@ -133,6 +141,7 @@ final class Replication {
                         () -> {
                             inFlight = false;
                             if (reachesStandby()) {
+                                sourceEnd = end;
                                 arrival.run();
                                 pump();
                             }

@@ -78,12 +78,12 @@ class SweepTest {
 
     @ParameterizedTest
     @CsvSource({
-        "votes-with-old-position, three-members/quorum-strict/0ms/standby-stalls/c-frozen, NoConfirmedCommitLost",
+        "votes-with-old-position, three-members/quorum-strict/0ms/standby-crashes/c-frozen, NoConfirmedCommitLost",
         "local-commits-wait, local-commits/quorum-strict/0ms/bulk-load, AsyncLossBound",
         "vouches-for-less, nofailover/quorum-strict/0ms/standby-stalls, NoConfirmedCommitLost",
         "diverged-connects, no-rewind/quorum-strict/0ms/primary-reboots, NoCommitAlone",
         "resent-segment-is-left, three-members/quorum-strict/0ms/switchover/none-frozen/step-.*/b/, WritesResume",
-        "unconfirmed-counts, three-members/priority-strict/0ms/standby-crashes/none-frozen/step-.*/a/, NoConfirmedCommitLost",
+        "unconfirmed-counts, three-members/priority-strict/0ms/standby-crashes/none-frozen/step-.*/a/, WritesResume",
         "queries-hold-replay, reports/quorum-strict/0ms/nothing, WritesResume",
         "voter-leaves-failsafe, three-members/quorum-strict/0ms/primary-reboots/none-frozen, WritesResume"
     })

@@ -1,0 +1,74 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.Given.given;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.policy.standby.CopiedData;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// A member's data was replaced with a copy while `/sync` names it.
+class CopiedDataRulesTest {
+
+    private static Given copy() {
+        Given standby = given().config("synchronous_mode", "quorum").sync("b", "a", 0);
+        standby.copied = true;
+        return standby;
+    }
+
+    private static boolean isBehind(Given copy, String source, long position, long sourceEnd) {
+        Lsn at = Lsn.of(position);
+        copy.postgres(
+                new LocalPostgres.Standby(
+                        Given.server(1, List.of(), Map.of()),
+                        at,
+                        at,
+                        null,
+                        false,
+                        "streaming",
+                        Given.upstreamOf(source),
+                        Lsn.of(sourceEnd)));
+        copy.turn();
+        return CopiedData.isBehind(copy.observation());
+    }
+
+    @Test
+    void it_is_promoted_only_on_an_operators_request() {
+        copy().nobodyLeads().turn().holds(Rule.NOT_THE_HEALTHIEST).because("has not caught up");
+        copy().nobodyLeads().failoverTo("a").turn().ends(Rule.PROMOTE);
+    }
+
+    @Test
+    void it_has_no_vote() {
+        given().config("synchronous_mode", "quorum")
+                .sync("b", "ac", 1)
+                .nobodyLeads()
+                .peer("c", standbyAt(900).obstacle(PromotionObstacle.NOT_CAUGHT_UP))
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST)
+                .because("0 of 1");
+    }
+
+    @Test
+    void it_has_caught_up_with_the_first_position_of_a_busy_leader() {
+        Given copy = copy();
+        assertThat(isBehind(copy, "b", 500, 1000)).isTrue();
+        assertThat(isBehind(copy, "b", 999, 2000)).isTrue();
+        assertThat(isBehind(copy, "b", 1000, 3000)).isFalse();
+    }
+
+    @Test
+    void catching_up_with_another_standby_proves_nothing() {
+        assertThat(isBehind(copy(), "c", 1000, 1000)).isTrue();
+    }
+
+    @Test
+    void a_copy_that_the_key_does_not_name_is_like_any_standby() {
+        assertThat(CopiedData.isBehind(copy().sync("b", "c", 0).observation())).isFalse();
+    }
+}
