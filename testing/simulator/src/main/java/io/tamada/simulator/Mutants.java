@@ -90,6 +90,12 @@ public final class Mutants {
                             "quorum-too-small",
                             "it needs a lagging voter that alone survives; RelaxedRulesTest catches it"),
                     Map.entry(
+                            "half-replayed-votes",
+                            "it needs commits that the leader has not published; RelaxedRulesTest catches it"),
+                    Map.entry(
+                            "copy-keeps-its-vote",
+                            "it needs commits that the leader has not published; ReplacedDataTest catches it"),
+                    Map.entry(
                             "obstacles-unseen",
                             "it needs a standby without its watchdog; RelaxedRulesTest catches it"));
 

@@ -279,6 +279,31 @@ class RelaxedRulesTest {
                 .isNotEqualTo("a");
     }
 
+    /// Only `c` has the last commits, which `a` has not published, and replays them after a
+    /// restart.
+    private static Scenario voterReplays(Variant variant) {
+        Scenario s = strict(variant);
+        s.writeEvery(Duration.ofMillis(50));
+        s.awaitDecision("a", Rule.PUBLISH_STATUS);
+        s.happens(new Fault.StallWal("b"));
+        s.pass(Duration.ofMillis(500));
+        s.happens(new Fault.PowerOff("a"));
+        s.happensFor(Duration.ofSeconds(2L * Scenario.TTL), new Fault.PowerOff("c"));
+        s.ends(new Fault.StallWal("b"));
+        s.passTtls(4);
+        return s;
+    }
+
+    @Test
+    void aVoterThatStillReplaysItsWalConfirmsNobody() {
+        Scenario s = voterReplays(Variant.PRODUCTION);
+
+        assertThat(s.primary()).isEqualTo("c");
+        assertThat(s.broken()).isEmpty();
+        assertThat(voterReplays(Mutants.named("half-replayed-votes")).broken())
+                .contains("NoConfirmedCommitLost");
+    }
+
     /// `c` cannot be promoted, and is a few commits ahead of `b` when `a` is lost.
     private static Scenario unpromotableIsAhead(Variant variant) {
         Scenario s = strict(variant);

@@ -7,6 +7,7 @@ import io.tamada.simulator.fault.Fault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,12 +19,14 @@ class ReplacedDataTest {
 
     /// The commits after the backup are the last, and the leader has not published them yet.
     private static Scenario withOldBackup(String mode) {
+        return withOldBackup(Variant.PRODUCTION, mode);
+    }
+
+    private static Scenario withOldBackup(Variant variant, String mode) {
         Map<String, Object> settings =
                 Map.of("synchronous_mode", mode, "synchronous_mode_strict", true);
         Scenario s =
-                Scenario.of(
-                        Variant.PRODUCTION,
-                        Scenario.setup(List.of("a", "b"), settings, Map.of(), true));
+                Scenario.of(variant, Scenario.setup(List.of("a", "b"), settings, Map.of(), true));
         s.writeEvery(MOMENT);
         s.awaitDecision("a", Rule.PUBLISH_STATUS);
         s.happensFor(MOMENT, new Fault.BackUpData("b"));
@@ -66,6 +69,16 @@ class ReplacedDataTest {
         s.happensFor(MOMENT, new Fault.PowerOff("b"));
 
         assertThatOnlyTheLeaderIsElected(s);
+    }
+
+    @Test
+    void aCopyThatKeptItsVoteWouldLoseCommits() {
+        Scenario s = withOldBackup(Mutants.named("copy-keeps-its-vote"), "quorum");
+        s.happensFor(MOMENT, new Fault.RestoreData("b", true));
+        s.happens(new Fault.PowerOff("a"));
+        s.passTtls(3);
+
+        assertThat(s.broken()).contains("NoConfirmedCommitLost");
     }
 
     @ParameterizedTest
