@@ -43,6 +43,12 @@ public final class LeaseKeeper {
         return lease != null && lease.edgeNanos() - time.nanos() > 0 ? lease : null;
     }
 
+    /// Returns when the lease expires or has expired; null if it was released or refused.
+    public @Nullable Long edgeNanos() {
+        HeldLease lease = held.get();
+        return lease == null ? null : lease.edgeNanos();
+    }
+
     boolean holds(String session) {
         HeldLease lease = current();
         return lease != null && lease.grant().session().equals(session);

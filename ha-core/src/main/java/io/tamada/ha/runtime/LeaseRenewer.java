@@ -58,6 +58,9 @@ final class LeaseRenewer {
     /// When PostgreSQL must no longer accept writes; null if there is no such deadline.
     private @Nullable Long end;
 
+    /// The expiry of the lease at the last step. A lease can begin and end between two steps.
+    private @Nullable Long knownEdge;
+
     private long fencedEnd;
     private long announcedEnd;
 
@@ -124,11 +127,13 @@ final class LeaseRenewer {
     /// this thread may be late after a host suspend or CPU starvation. A lease that was released
     /// before its expiry leaves no deadline.
     private @Nullable Long endAsOf(long now) {
+        Long edge = keeper.edgeNanos();
+        Long before = edge == null || edge.equals(knownEdge) ? end : edge;
+        knownEdge = edge;
         WriteAuthority authority = loop.authority();
         if (authority.remainingAt(now).isPositive()) {
             return authority.untilNanos();
         }
-        Long before = end;
         return before != null && (keeper.wasRefused() || before - now <= 0) ? before : null;
     }
 

@@ -229,6 +229,13 @@ class LeaseRenewerTest {
     }
 
     @Test
+    void a_lease_that_ended_before_the_renewer_first_ran() {
+        nanos += Duration.ofHours(1).toNanos();
+        runFor(TTL);
+        assertThat(fencedAfter).isEqualTo(Duration.ofHours(1));
+    }
+
+    @Test
     void a_refused_renewal_leaves_the_engine_a_second() {
         store.next(() -> new LeaseResult.Refused("another leads"));
         consentUntil = START + TTL.multipliedBy(2).toNanos();
