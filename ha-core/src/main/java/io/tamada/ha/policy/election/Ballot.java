@@ -45,9 +45,7 @@ public final class Ballot {
     public record Winners(List<MemberName> names) implements Result {}
 
     /// Nobody requests the lease.
-    ///
-    /// @param holder the member that holds the veto; null if it is no single one
-    public record Blocked(Veto veto, @Nullable MemberName holder, String why) implements Result {}
+    public record Blocked(Veto veto, String why) implements Result {}
 
     private final Eligibility rules;
     private final Race race;
@@ -126,7 +124,7 @@ public final class Ballot {
 
     /// Returns the members without an objection, best first.
     public List<MemberName> candidates() {
-        return names(ranked(all.stream().filter(Contender::isCandidate).toList()));
+        return names(ranked());
     }
 
     /// Returns how many members can vote in quorum mode.
@@ -145,19 +143,16 @@ public final class Ballot {
     public Result result() {
         for (Contender member : all) {
             if (!member.answer().inRecovery()) {
-                return new Blocked(
-                        Veto.ACCEPTS_WRITES,
-                        member.name(),
-                        member.name() + " still accepts writes");
+                return new Blocked(Veto.ACCEPTS_WRITES, member.name() + " still accepts writes");
             }
         }
-        List<Contender> candidates = ranked(all.stream().filter(Contender::isCandidate).toList());
+        List<Contender> candidates = ranked();
         if (candidates.isEmpty()) {
-            return new Blocked(Veto.NO_CANDIDATE, null, "no member can be promoted");
+            return new Blocked(Veto.NO_CANDIDATE, "no member can be promoted");
         }
         List<Contender> best = best();
         if (best.isEmpty()) {
-            return new Blocked(Veto.TOO_FEW_VOTES, null, quorum.shortfall(candidates.getFirst()));
+            return new Blocked(Veto.TOO_FEW_VOTES, quorum.shortfall(candidates.getFirst()));
         }
         List<Contender> winners = best.stream().filter(c -> veto(c) == null).toList();
         return winners.isEmpty()
@@ -202,7 +197,6 @@ public final class Ballot {
         if (!best.isCandidate()) {
             return new Blocked(
                     Veto.NOT_READY,
-                    best.name(),
                     "%s goes first for one ttl, although it %s"
                             .formatted(best.name(), best.objections().getFirst().sentence()));
         }
@@ -216,11 +210,10 @@ public final class Ballot {
     /// Returns why a member that has responded does not win; null if it does.
     @Nullable String against(MemberName name) {
         Contender me = contender(name);
-        Result result = result();
         if (!me.isCandidate()) {
             return "this member " + me.objections().getFirst().sentence();
         }
-        return switch (result) {
+        return switch (result()) {
             case Winners(var names) when names.contains(name) -> null;
             case Blocked blocked when blocked.veto() != Veto.TOO_FEW_VOTES -> blocked.why();
             case Winners(var names)
@@ -242,8 +235,9 @@ public final class Ballot {
         return all.stream().filter(c -> c.name().equals(name)).findFirst().orElseThrow();
     }
 
-    private List<Contender> ranked(List<Contender> some) {
-        return some.stream().sorted(Ranking.of(some, rules.view(), race)).toList();
+    private List<Contender> ranked() {
+        List<Contender> candidates = all.stream().filter(Contender::isCandidate).toList();
+        return candidates.stream().sorted(Ranking.of(candidates, rules.view(), race)).toList();
     }
 
     private static List<MemberName> names(List<Contender> some) {

@@ -44,8 +44,7 @@ public final class Timelines {
         if (own == null) {
             return null;
         }
-        int used = Math.max(own.value(), d.seen.data().newestTimeline());
-        used = Math.max(used, Math.max(view.timeline(), view.status().lineage().timeline()));
+        int used = Math.max(Math.max(own.value(), d.seen.data().newestTimeline()), published(view));
         ClusterStatus.Reservation last = view.status().reservation();
         if (last != null && last.member().equals(d.me()) && last.timeline().value() > used) {
             return null;
@@ -110,13 +109,12 @@ public final class Timelines {
     /// Whether the DCS was written at or after the election that led to this timeline. It then does
     /// not come from a backup that predates the promotion.
     public static boolean isAnnounced(ClusterView view, int timeline) {
-        return timeline > 0 && timeline <= latest(view);
+        return timeline > 0 && timeline <= Math.max(published(view), reserved(view));
     }
 
-    /// Returns the highest number that the DCS shows as used or reserved.
-    private static int latest(ClusterView view) {
-        return Math.max(
-                view.timeline(), Math.max(reserved(view), view.status().lineage().timeline()));
+    /// Returns the highest number that the DCS shows as used.
+    private static int published(ClusterView view) {
+        return Math.max(view.timeline(), view.status().lineage().timeline());
     }
 
     /// Returns how a member's WAL relates to the history in the leader's member key.

@@ -35,7 +35,6 @@ public enum Veto {
         if (farAhead && showsUnpublishedCommits(rules, holder)) {
             return new Ballot.Blocked(
                     UNPUBLISHED_COMMITS,
-                    holder.name(),
                     "%s is ahead by more than maximum_lag_on_failover, at %s of timeline %s"
                             .formatted(holder.name(), holder.position(), timeline));
         }
@@ -46,7 +45,6 @@ public enum Veto {
         return losesTooMuch && showsOutdatedDcs(rules, holder)
                 ? new Ballot.Blocked(
                         UNKNOWN_TIMELINE,
-                        holder.name(),
                         "%s is on timeline %s, and %s on timeline %s; the DCS may be older than the data"
                                 .formatted(
                                         holder.name(),
