@@ -17,6 +17,7 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresControl;
@@ -29,7 +30,10 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.ArchiveCheck;
+import io.tamada.pg.archive.ArchiveRequests;
+import io.tamada.pg.archive.ArchiveSupply;
 import io.tamada.pg.archive.Delivery;
+import io.tamada.pg.archive.PromotionArchive;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.ReplicationSource;
 import io.tamada.pg.config.SynchronousNames;
@@ -137,6 +141,9 @@ public final class PostgresManager implements PostgresControl {
     private final Tasks tasks;
     private final Delivery delivery;
     private final ArchiveCheck archive;
+    private final ArchiveSupply archiveSupply;
+    private final ArchiveRequests archiveRequests;
+    private final PromotionArchive promotionArchive;
     private final Set<String> firstLocation;
     private volatile PostgresInstance instance;
     private volatile ServerSettings local;
@@ -201,8 +208,11 @@ public final class PostgresManager implements PostgresControl {
         readBack = new ServerReadBack(background, configuration::editedFiles);
         slots = new ReplicationSlots(background);
         divergence = new DivergenceCheck(memory);
-        delivery = new Delivery(background, configuration::releaseWal);
+        delivery = new Delivery(background, memory.ordered, configuration::releaseWal);
         archive = new ArchiveCheck(background);
+        archiveSupply = new ArchiveSupply(background);
+        archiveRequests = new ArchiveRequests(background);
+        promotionArchive = new PromotionArchive(background, archiveRequests);
         tasks =
                 new Tasks(
                         background,
@@ -212,7 +222,8 @@ public final class PostgresManager implements PostgresControl {
                         callbacks,
                         slotProof,
                         delivery,
-                        target);
+                        target,
+                        promotionArchive);
     }
 
     private @Nullable ServerSettings overDynamic(ClusterSettings cluster) {
@@ -397,6 +408,9 @@ public final class PostgresManager implements PostgresControl {
                 () -> now.data.walDirectory().toFile().getUsableSpace(),
                 time.nanos());
         delivery.update(now, seen);
+        archiveSupply.update(now, seen);
+        archiveRequests.update(now, seen);
+        promotionArchive.update(now, seen);
         archive.update(now, seen, dataFacts.history(), memory.ordered.cluster());
         return seen;
     }
@@ -511,6 +525,8 @@ public final class PostgresManager implements PostgresControl {
                         background.problems(),
                         delivery.problems(),
                         archive.problems(),
+                        archiveSupply.problems(),
+                        look.problems(),
                         configuration.problems(),
                         scripts.problems(instance.settings))
                 .flatMap(List::stream)
@@ -539,6 +555,11 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public void expectSystemId(@Nullable SystemId cluster) {
         memory.creation.expect(cluster);
+    }
+
+    @Override
+    public void expectArchiveNeed(ArchiveNeed need) {
+        promotionArchive.expect(need);
     }
 
     @Override
@@ -575,6 +596,9 @@ public final class PostgresManager implements PostgresControl {
                     ResentSegment.complete(now.data);
                 }
                 OrderResult result = source.follow(now, upstream, leading, by);
+                if (result instanceof OrderResult.Done) {
+                    archiveRequests.follows(now, upstream);
+                }
                 yield result instanceof OrderResult.Done && target.needsRestart()
                         ? new OrderResult.NeedsRestart("recovery_target_timeline must change")
                         : result;

@@ -13,6 +13,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.Delivery;
+import io.tamada.pg.archive.PromotionArchive;
 import io.tamada.pg.bootstrap.Bootstrap;
 import io.tamada.pg.bootstrap.Cloning;
 import io.tamada.pg.config.Configuration;
@@ -69,7 +70,8 @@ final class Tasks {
             RoleCallbacks callbacks,
             SlotProof slotProof,
             Delivery delivery,
-            TargetTimeline target) {
+            TargetTimeline target,
+            PromotionArchive archive) {
         TimeSource time = background.time();
         settling = background.job("settle-server");
         this.delivery = delivery;
@@ -78,7 +80,7 @@ final class Tasks {
         this.callbacks = callbacks;
         start = new ServerStart(time, memory, configuration, changes);
         stop = new ServerStop(time, memory, changes, callbacks);
-        promotion = new Promotion(background, memory, configuration, changes, target);
+        promotion = new Promotion(background, memory, configuration, changes, target, archive);
         bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);
         cloning = new Cloning(memory, callbacks);
         rewind = new Rewind(memory, stop, delivery);
@@ -378,7 +380,7 @@ final class Tasks {
         if (!stopped.succeeded()) {
             return stopped;
         }
-        String unarchived = delivery.rescue(instance, isOfCluster(instance), false);
+        String unarchived = delivery.rescue(instance, isOfCluster(instance), null);
         return unarchived == null
                 ? cloning.reinitialize(instance, source, baseBackupOnly, progress)
                 : new TaskResult.Failed(unarchived, true);

@@ -13,6 +13,7 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.config.OtherVersion;
+import io.tamada.pg.storage.RestoreGate;
 import io.tamada.testkit.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -476,7 +477,8 @@ class ConfigurationTrialTest extends ServerFixture {
         for (String command : List.of("cp 'archive/%f' %p", "cpy archive/%f %p")) {
             one.section.put("recovery_conf", Map.of("restore_command", command));
             change(one, Map.of());
-            assertThat(one.sql("SHOW restore_command")).isEqualTo("cp 'archive/%f' %p");
+            assertThat(RestoreGate.unwrap(one.sql("SHOW restore_command")))
+                    .isEqualTo("cp 'archive/%f' %p");
         }
     }
 

@@ -6,6 +6,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.storage.RestoreGate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -141,7 +142,7 @@ class WrongSurroundingsTest {
                 .singleElement()
                 .asString()
                 .contains("postgresql.recovery_conf.recovery_min_apply_delay", "'5 parsecs'");
-        assertThat(one.sql("SHOW restore_command")).isEqualTo(restore);
+        assertThat(RestoreGate.unwrap(one.sql("SHOW restore_command"))).isEqualTo(restore);
     }
 
     /// The member finds its programs through a link.

@@ -114,6 +114,15 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
         if (!facts.eligibility().isSynchronous()) {
             return new Claim(id, false, "synchronous replication is not active");
         }
+        for (MemberName standby : facts.view().sync().value().standbys()) {
+            if (facts.report(standby).alarms().stream()
+                    .anyMatch(alarm -> alarm.is(AlarmCode.ARCHIVE_UNGUARDED))) {
+                return new Claim(
+                        id,
+                        null,
+                        "the archive can replace the WAL of " + standby + " until it is restarted");
+            }
+        }
         MemberReport leader = leader(facts);
         if (leader.observed("synchronous_commit") instanceof String level) {
             if (level.equals("local") || level.equals("off")) {

@@ -163,6 +163,20 @@ class ClusterHealthTest {
     }
 
     @Test
+    void commitsAreNotPromisedWhileTheArchiveCanReplaceAStandbysWal() {
+        config.put("synchronous_mode", "quorum");
+        view.sync(SyncState.of(A, List.of(B, C), 1));
+        standby(
+                C,
+                END,
+                STREAMING
+                        + ", 'tamada': {'alarms': [{'code': 'archive_unguarded', 'severity': 'warning'}]}");
+
+        assertThat(expect(State.DEGRADED, "c archive_unguarded").failover().mayLoseCommits())
+                .isTrue();
+    }
+
+    @Test
     void aQuorumElectionNeedsEnoughVoters() {
         config.put("synchronous_mode", "quorum");
         view.sync(SyncState.of(A, List.of(B, C), 1));

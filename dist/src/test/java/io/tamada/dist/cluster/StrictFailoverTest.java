@@ -143,11 +143,10 @@ class StrictFailoverTest {
                                                 .formatted(unfit)));
     }
 
-    /// Recovery looks for a newer timeline when it starts and when it is promoted, and fails if
-    /// `restore_command` exits with more than 125.
-    @ParameterizedTest
-    @ValueSource(strings = {"true", "sleep 600"})
-    void aWinnerThatCrashesInItsPromotionGivesWay(String atNextStart) throws Exception {
+    /// Recovery looks for a newer timeline when it is promoted, and fails if `restore_command`
+    /// exits with more than 125.
+    @Test
+    void aWinnerThatCrashesInItsPromotionGivesWay() throws Exception {
         Cluster cluster = strict().start();
         Eventually.await("two voters", () -> cluster.synchronousStandbys().size() == 2);
         Member primary = cluster.awaitPrimary();
@@ -156,14 +155,12 @@ class StrictFailoverTest {
                 Files.writeString(
                         folder.resolve("restore"),
                         """
-                        case $1 in *.history) ;; *) exit 1 ;; esac
+                        case $1 in */RECOVERYHISTORY) ;; *) exit 1 ;; esac
                         mv "$0.elected" "$0.crashed" 2>/dev/null && exit 200
-                        test -e "$0.crashed" && %s
                         exit 1
-                        """
-                                .formatted(atNextStart));
+                        """);
         winner.edit(
-                "postgresql: {pre_promote: 'touch %1$s.elected', recovery_conf: {restore_command: 'sh %1$s %%f'}}"
+                "postgresql: {pre_promote: 'touch %1$s.elected', recovery_conf: {restore_command: 'sh %1$s %%p'}}"
                         .formatted(script));
         winner.rest().post("/reload", Map.of());
         Eventually.await(

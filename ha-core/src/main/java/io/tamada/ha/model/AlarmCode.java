@@ -41,6 +41,7 @@ public record AlarmCode(String id, Severity severity) {
     public static final AlarmCode ARCHIVING_FAILED = warning("archiving_failed");
     public static final AlarmCode WAL_NOT_ARCHIVED = warning("wal_not_archived");
     public static final AlarmCode ARCHIVE_INCOMPLETE = warning("archive_incomplete");
+    public static final AlarmCode ARCHIVE_UNGUARDED = warning("archive_unguarded");
     public static final AlarmCode TIMELINE_GAP = warning("timeline_gap");
     public static final AlarmCode FOREIGN_TIMELINE = warning("foreign_timeline");
     public static final AlarmCode CERTIFICATE_EXPIRED = critical("certificate_expired");

@@ -107,6 +107,10 @@ public interface PostgresControl extends AutoCloseable {
     /// @param cluster null if it is unknown
     default void expectSystemId(@Nullable SystemId cluster) {}
 
+    /// Says before each [PostgresTask.Promote] how much it depends on the WAL archive. Returns
+    /// immediately.
+    default void expectArchiveNeed(ArchiveNeed need) {}
+
     /// Returns the origin that is stored with the data as of the last [#look], or was passed to
     /// [#storeTimelineOrigin] since; null if there is none. Returns immediately.
     default @Nullable TimelineOrigin timelineOrigin() {

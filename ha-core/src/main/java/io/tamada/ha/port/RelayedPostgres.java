@@ -92,6 +92,11 @@ public class RelayedPostgres implements PostgresControl {
     }
 
     @Override
+    public void expectArchiveNeed(ArchiveNeed need) {
+        server.get().expectArchiveNeed(need);
+    }
+
+    @Override
     public @Nullable TimelineOrigin timelineOrigin() {
         return server.get().timelineOrigin();
     }

@@ -21,11 +21,13 @@ import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.policy.leader.PromotionWal;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PeerClient.FailsafePing;
+import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.upgrade.UpgradeStep;
 import java.time.Duration;
@@ -84,7 +86,7 @@ final class DecisionExecutor {
                 observer.postgresChanged();
                 outcome = new Outcome.OfOrder(context.postgres().apply(order, deadline(seen)));
             }
-            case Decision.Begin begin -> begin(begin);
+            case Decision.Begin begin -> begin(begin, seen);
             case Decision.Cancel _ -> tasks.cancel();
             case Decision.BeginStep(_, UpgradeStep step) -> tasks.beginStep(step);
             case Decision.CancelStep _ -> tasks.cancelStep();
@@ -99,7 +101,10 @@ final class DecisionExecutor {
 
     // ---- PostgreSQL
 
-    private void begin(Decision.Begin begin) {
+    private void begin(Decision.Begin begin, Observation seen) {
+        if (begin.task() instanceof PostgresTask.Promote) {
+            context.postgres().expectArchiveNeed(PromotionWal.needOf(seen));
+        }
         observer.postgresChanged();
         tasks.begin(begin.task());
         Long request = begin.request();

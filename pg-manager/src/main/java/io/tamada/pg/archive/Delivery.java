@@ -12,7 +12,10 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.Job;
+import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.wal.ArchiveCommands;
 import io.tamada.pg.wal.Spool;
@@ -26,14 +29,13 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Archives the [Backlog] and the [Spool] in the background, and reports them until that is done.
 ///
 /// A file is delivered only when the server runs on a later timeline. Until then this member may be
 /// promoted again and archive the file itself, or its timeline may turn out not to be the
-/// cluster's.
+/// cluster's. See [DeliveryOrder].
 public final class Delivery implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Delivery.class.getName());
@@ -53,6 +55,7 @@ public final class Delivery implements AutoCloseable {
 
     private final TimeSource time;
     private final Runnable released;
+    private final OrderedSettings ordered;
 
     /// Not the server's runner, whose commands count as the progress of a task.
     private final CommandRunner runner = new CommandRunner();
@@ -75,7 +78,8 @@ public final class Delivery implements AutoCloseable {
     }
 
     /// @param released called when the server no longer has to keep WAL for the backlog
-    public Delivery(Background background, Runnable released) {
+    public Delivery(Background background, OrderedSettings ordered, Runnable released) {
+        this.ordered = ordered;
         time = background.time();
         this.released = released;
         job = background.job("archive-delivery");
@@ -140,13 +144,19 @@ public final class Delivery implements AutoCloseable {
             backlog.replace(List.of());
         }
         dropOutdatedHistory(backlog.wal, spool);
+        Timeline timeline = runs ? seen.timeline() : null;
+        DeliveryOrder order =
+                order(instance, timeline == null ? deliverableBelow : timeline.value());
         if (report == null) {
-            publish(problems(backlog, spool, null), false);
+            publish(problems(backlog, spool, order, null), false);
         }
         String error = null;
-        Timeline timeline = seen.timeline();
-        if (runs && timeline != null) {
-            Predicate<String> past = name -> WalQueue.timeline(name) < timeline.value();
+        if (timeline != null) {
+            for (String name : spool.queue.waiting()) {
+                if (order.isSuperseded(spool.queue, name)) {
+                    spool.remove(name);
+                }
+            }
             BooleanSupplier ends =
                     () ->
                             closed
@@ -157,7 +167,7 @@ public final class Delivery implements AutoCloseable {
                             commands,
                             runner,
                             spool.queue,
-                            spool.queue.waiting().stream().filter(past).toList(),
+                            order.due(spool.queue, spool.queue.waiting()),
                             spool::remove,
                             ends);
             // With `always`, the standby's own archiver does it.
@@ -167,7 +177,7 @@ public final class Delivery implements AutoCloseable {
                                 commands,
                                 runner,
                                 backlog.wal,
-                                backlog.waiting().stream().filter(past).toList(),
+                                order.due(backlog.wal, backlog.waiting()),
                                 backlog.wal::markDone,
                                 ends);
                 error = own != null ? own : error;
@@ -176,11 +186,18 @@ public final class Delivery implements AutoCloseable {
                 backlog.prune();
             }
         }
-        List<Problem> found = problems(backlog, spool, error);
+        List<Problem> found = problems(backlog, spool, order, error);
         publish(found, error != null);
         if (active && !backlog.needsWal()) {
             released.run();
         }
+    }
+
+    private DeliveryOrder order(PostgresInstance instance, int timeline) {
+        return DeliveryOrder.on(
+                instance,
+                timeline,
+                RecoverySettings.restoreCommand(instance.settings, ordered.cluster()));
     }
 
     /// A number that was to be skipped can still become one of the cluster's timelines, if the
@@ -227,11 +244,12 @@ public final class Delivery implements AutoCloseable {
         return first;
     }
 
-    private static List<Problem> problems(Backlog backlog, Spool spool, @Nullable String error)
+    private static List<Problem> problems(
+            Backlog backlog, Spool spool, DeliveryOrder order, @Nullable String error)
             throws IOException {
         List<Problem> found = new ArrayList<>();
-        waiting(backlog.wal, backlog.waiting(), error).ifPresent(found::add);
-        waiting(spool.queue, spool.queue.waiting(), error).ifPresent(found::add);
+        waiting(backlog.wal, missed(backlog.waiting(), order), error).ifPresent(found::add);
+        waiting(spool.queue, missed(spool.queue.waiting(), order), error).ifPresent(found::add);
         List<String> lost = backlog.lost();
         if (!lost.isEmpty()) {
             found.add(
@@ -241,6 +259,10 @@ public final class Delivery implements AutoCloseable {
                             "take a new base backup, then delete " + backlog.file()));
         }
         return found;
+    }
+
+    private static List<String> missed(List<String> waiting, DeliveryOrder order) {
+        return waiting.stream().filter(name -> !order.waitsForItsTurn(name)).toList();
     }
 
     private static Optional<Problem> waiting(
@@ -297,9 +319,11 @@ public final class Delivery implements AutoCloseable {
     ///
     /// @param ofCluster false if the data may belong to another cluster, whose WAL must not reach
     ///   this archive
-    /// @param quickTry whether to try the archive before the spool
+    /// @param source the history that the data will follow, whose share of the backlog is first
+    ///   offered to the archive; null to use the spool only
     /// @return null if the WAL may be removed, otherwise the reason and its remedy
-    public @Nullable String rescue(PostgresInstance instance, boolean ofCluster, boolean quickTry)
+    public @Nullable String rescue(
+            PostgresInstance instance, boolean ofCluster, @Nullable SourceHistory source)
             throws InterruptedException {
         Backlog backlog = new Backlog(instance);
         ArchiveCommands commands = new ArchiveCommands(instance);
@@ -310,13 +334,16 @@ public final class Delivery implements AutoCloseable {
             if (backlog.waiting().isEmpty() || commands.isOff()) {
                 return null;
             }
-            if (ofCluster && quickTry) {
+            if (ofCluster && source != null) {
+                var order =
+                        new DeliveryOrder(
+                                instance, source.timeline().value(), source.history(), "");
                 var _ =
                         deliver(
                                 commands,
                                 instance.runner,
                                 backlog.wal,
-                                backlog.waiting(),
+                                backlog.waiting().stream().filter(order::isShared).toList(),
                                 backlog.wal::markDone,
                                 Deadline.after(time, GRACE)::hasPassed);
             }
@@ -361,6 +388,14 @@ public final class Delivery implements AutoCloseable {
         }
     }
 
+    /// Counts the files in the spool that a restore of the cluster's history needs.
+    public static int missedInSpool(PostgresInstance instance)
+            throws IOException, InterruptedException {
+        DeliveryOrder order =
+                DeliveryOrder.on(instance, new HistoryFiles(instance.data).newestWithWal(), "");
+        return missed(Spool.of(instance).queue.waiting(), order).size();
+    }
+
     /// The server has shut down for a switchover, and may have left WAL to the agent.
     public void handedOver() {
         deliverableBelow = Integer.MAX_VALUE;
@@ -389,7 +424,7 @@ public final class Delivery implements AutoCloseable {
             LOG.log(
                     System.Logger.Level.INFO,
                     "Archiving the WAL that is left from before a change of roles");
-            Predicate<String> past = name -> WalQueue.timeline(name) < deliverableBelow;
+            DeliveryOrder order = order(instance, deliverableBelow);
             String error = null;
             List<String> left = new ArrayList<>();
             if (spool != null) {
@@ -399,10 +434,10 @@ public final class Delivery implements AutoCloseable {
                                 commands,
                                 runner,
                                 spool.queue,
-                                spool.queue.waiting().stream().filter(past).toList(),
+                                order.due(spool.queue, spool.queue.waiting()),
                                 spool::remove,
                                 () -> false);
-                left.addAll(spool.queue.waiting());
+                left.addAll(missed(spool.queue.waiting(), order));
             }
             // With `always`, a server that keeps running does it.
             if (instance.postmaster.find() == null
@@ -412,12 +447,12 @@ public final class Delivery implements AutoCloseable {
                                 commands,
                                 runner,
                                 backlog.wal,
-                                backlog.waiting().stream().filter(past).toList(),
+                                order.due(backlog.wal, backlog.waiting()),
                                 backlog.wal::markDone,
                                 () -> false);
                 error = own != null ? own : error;
                 backlog.prune();
-                left.addAll(backlog.waiting());
+                left.addAll(missed(backlog.waiting(), order));
             }
             return left.isEmpty()
                     ? null

@@ -53,6 +53,8 @@ public final class IncompleteSegments {
     /// A promotion archives the segment as `.partial`. If it has passed over a timeline number,
     /// another server may have been promoted within the same segment.
     public void afterPromotion() {
+        // The promotion may have restored further segments.
+        beforePromotion();
         try {
             int current = timelines.newestWithWal();
             for (String name : wal.waiting()) {

@@ -1,6 +1,5 @@
 package io.tamada.pg.archive;
 
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.pg.storage.WalSegment;
@@ -25,15 +24,7 @@ record SwitchFiles(int timeline, List<String> needed, List<String> earlier, Stri
     static List<SwitchFiles> of(TimelineHistory history, Timeline current, long segmentSize) {
         List<TimelineHistory.Switch> switches = history.switches();
         LongFunction<String> name =
-                number ->
-                        WalSegment.name(
-                                switches.stream()
-                                        .filter(end -> number < end.at().value() / segmentSize)
-                                        .map(TimelineHistory.Switch::parent)
-                                        .findFirst()
-                                        .orElse(current),
-                                Lsn.of(number * segmentSize),
-                                segmentSize);
+                number -> WalSegment.name(history, current, number, segmentSize);
         List<SwitchFiles> all = new ArrayList<>();
         for (int i = 0; i < switches.size(); i++) {
             int begun = (i + 1 < switches.size() ? switches.get(i + 1).parent() : current).value();

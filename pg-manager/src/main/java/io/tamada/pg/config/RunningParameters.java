@@ -7,6 +7,7 @@ import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.SqlProbe;
+import io.tamada.pg.storage.RestoreGate;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -147,8 +148,10 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
         Map<String, PendingRestart.Change> reasons = new TreeMap<>();
         String wanted = recovery.parameters().getOrDefault("restore_command", "");
         String present = inForce(instance, "restore_command");
-        if (!wanted.equals(present)) {
-            reasons.put("restore_command", new PendingRestart.Change(present, wanted));
+        if (!new RestoreGate(instance.data).wrap(wanted).equals(present)) {
+            reasons.put(
+                    "restore_command",
+                    new PendingRestart.Change(RestoreGate.unwrap(present), wanted));
         }
         if (!version.atLeast(130_000) && !follows(instance, recovery)) {
             // The value may contain a password.

@@ -8,6 +8,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.SqlProbe;
+import io.tamada.pg.storage.RestoreGate;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,7 @@ public final class PositionProbe {
             return null;
         }
         try {
-            return probe.ask(instance.sql, by.remaining())
+            return probe.ask(instance.sql, new RestoreGate(instance.data).isOpen(), by.remaining())
                                     instanceof SqlProbe.Result.Answered(var facts)
                             && facts.startedAt().equals(server.postmasterStart())
                     ? advanced(instance, seen, facts)

@@ -1,9 +1,11 @@
 package io.tamada.pg.health;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
@@ -25,6 +27,7 @@ import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.RestoreGate;
 import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
@@ -32,6 +35,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Determines the state of the server. A probe normally costs one small file read and one query.
@@ -57,6 +61,7 @@ public final class ServerStateProbe {
     private boolean reloaded;
     private volatile boolean asynchronousDefaults;
     private volatile boolean recoveryConflict;
+    private volatile boolean bypassesGate;
 
     /// A timeline within one run of the server. After a rewind or a new clone, the same number may
     /// denote a different timeline.
@@ -132,6 +137,22 @@ public final class ServerStateProbe {
     /// Whether the last probe that was answered found replay waiting for a query.
     public boolean hasRecoveryConflict() {
         return recoveryConflict;
+    }
+
+    /// Returns the problem of a standby that runs without the [RestoreGate].
+    public List<Problem> problems() {
+        return bypassesGate
+                ? List.of(
+                        AlarmCode.ARCHIVE_UNGUARDED.problem(
+                                "this standby runs restore_command directly, so a failover waits for the archive, and an unfinished segment from there can erase commits",
+                                "set it in postgresql.recovery_conf, to a command of less than 800 bytes, and restart this standby"))
+                : List.of();
+    }
+
+    private boolean bypassesGate(PostgresInstance instance, String command) {
+        boolean managed =
+                RecoverySettings.readsArchive(instance.settings, memory.ordered.cluster());
+        return new RestoreGate(instance.data).isBypassedBy(command, managed);
     }
 
     /// Checks that a server in recovery receives WAL.
@@ -234,7 +255,11 @@ public final class ServerStateProbe {
 
     private LocalPostgres asked(PostgresInstance instance, Deadline within)
             throws InterruptedException {
-        SqlProbe.Result result = probe.ask(instance.sql, within.remaining().plus(PROBE_MIN));
+        SqlProbe.Result result =
+                probe.ask(
+                        instance.sql,
+                        new RestoreGate(instance.data).isOpen(),
+                        within.remaining().plus(PROBE_MIN));
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -260,6 +285,8 @@ public final class ServerStateProbe {
                 loadedAt = facts.loadedAt();
                 asynchronousDefaults = facts.asynchronousDefaults();
                 recoveryConflict = facts.recoveryConflict();
+                bypassesGate =
+                        facts.standby() && bypassesGate(instance, restoreCommand(instance, facts));
                 memory.checkpointer.sessionHas(facts.synchronousStandbyNames());
                 yield facts.standby() ? standby(instance, facts) : primary(instance, facts);
             }
@@ -378,9 +405,13 @@ public final class ServerStateProbe {
     }
 
     private static boolean restoresFromArchive(PostgresInstance instance, SqlProbe.Facts facts) {
+        return !restoreCommand(instance, facts).isEmpty();
+    }
+
+    private static String restoreCommand(PostgresInstance instance, SqlProbe.Facts facts) {
         return facts.version() >= 120_000
-                ? facts.restoresFromArchive()
-                : !instance.files.recoverySetting("restore_command").isEmpty();
+                ? facts.restoreCommand()
+                : instance.files.recoverySetting("restore_command");
     }
 
     private LocalPostgres.Server server(SqlProbe.Facts facts, @Nullable Timeline timeline) {

@@ -25,6 +25,7 @@ import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.Intent;
+import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.task.ServerStop;
 import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
@@ -111,7 +112,7 @@ public final class Rewind {
             return stopped;
         }
 
-        String unarchived = delivery.rescue(instance, true, true);
+        String unarchived = delivery.rescue(instance, true, historyOf(instance, address));
         if (unarchived != null) {
             return new TaskResult.Failed(unarchived, true);
         }
@@ -150,6 +151,17 @@ public final class Rewind {
                     : failed(instance, address, result);
         } catch (IOException e) {
             return new TaskResult.Failed("could not run pg_rewind: " + e, true);
+        }
+    }
+
+    /// Returns null if it cannot be read.
+    private static @Nullable SourceHistory historyOf(
+            PostgresInstance instance, ServerAddress source) {
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, SourceCheck.replication(instance, source))) {
+            return SourceHistory.read(connection);
+        } catch (SQLException e) {
+            return null;
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the children of a postmaster by their process titles.
 public final class ServerProcesses {
@@ -25,6 +26,17 @@ public final class ServerProcesses {
     /// The startup process with the command that it runs, if any.
     public static List<OsProcess> startup(PostgresInstance instance) {
         return withDescendants(matching(instance, STARTUP));
+    }
+
+    /// The startup process, without a scan of all processes; null if it was not found this time.
+    public static @Nullable OsProcess listedStartup(PostgresInstance instance) {
+        Postmaster.Running running = instance.postmaster.find();
+        return running == null
+                ? null
+                : running.process().listedChildren().stream()
+                        .filter(child -> STARTUP.matcher(child.title()).find())
+                        .findFirst()
+                        .orElse(null);
     }
 
     public static List<OsProcess> checkpointer(PostgresInstance instance) {

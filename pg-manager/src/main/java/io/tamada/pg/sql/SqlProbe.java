@@ -77,22 +77,24 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             String synchronousCommit,
             boolean asynchronousDefaults,
             String primaryConninfo,
-            boolean restoresFromArchive,
+            String restoreCommand,
             @Nullable Receiver receiver,
             List<WalSender> senders,
             Map<String, SlotFacts> slots) {}
 
     public record Receiver(long pid, String status, int timeline, @Nullable Lsn sourceEnd) {}
 
-    public Result ask(KeptSession session, Duration atMost) {
+    /// @param replayedOwn whether the server was known beforehand to have replayed the WAL that it
+    ///   started with. One that keeps asking a slow archive is never seen to wait.
+    public Result ask(KeptSession session, boolean replayedOwn, Duration atMost) {
         try {
-            return new Result.Answered(session.call(atMost, this::query));
+            return new Result.Answered(session.call(atMost, open -> query(open, replayedOwn)));
         } catch (SQLException e) {
             return Sql.isStarting(e) ? new Result.NotYet() : new Result.Failed(Sql.problem(e));
         }
     }
 
-    private Facts query(Connection open) throws SQLException {
+    private Facts query(Connection open, boolean replayedOwn) throws SQLException {
         Prepared known = prepared;
         if (known == null || !known.connection().equals(open)) {
             int version =
@@ -106,7 +108,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             Map<String, SlotFacts> slots = new HashMap<>();
             try (ResultSet rows = statement.getResultSet()) {
                 rows.next();
-                Facts facts = facts(known.version(), rows, senders, slots);
+                Facts facts = facts(known.version(), replayedOwn, rows, senders, slots);
                 statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
                 readSenders(statement, senders);
                 statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
@@ -119,7 +121,11 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
     }
 
     private static Facts facts(
-            int version, ResultSet r, List<WalSender> senders, Map<String, SlotFacts> slots)
+            int version,
+            boolean replayedOwn,
+            ResultSet r,
+            List<WalSender> senders,
+            Map<String, SlotFacts> slots)
             throws SQLException {
         long receiverPid = r.getLong("receiver_pid");
         Receiver receiver =
@@ -131,7 +137,11 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                                 r.getInt("received_tli"),
                                 lsn(r, "latest_end_lsn"));
         Lsn replayed = zeroIfNull(lsn(r, "replayed"));
-        Lsn received = r.getBoolean("replayed_all") ? replayed : zeroIfNull(lsn(r, "received"));
+        Lsn streamed = lsn(r, "received");
+        Lsn received =
+                streamed != null
+                        ? streamed
+                        : replayedOwn || r.getBoolean("replayed_all") ? replayed : Lsn.ZERO;
         Lsn written = zeroIfNull(lsn(r, "written"));
         OffsetDateTime replayedAt = r.getObject("replayed_at", OffsetDateTime.class);
         return new Facts(
@@ -153,7 +163,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                 text(r, "sync_commit"),
                 r.getBoolean("async_defaults"),
                 text(r, "conninfo"),
-                r.getBoolean("archive"),
+                text(r, "archive"),
                 receiver,
                 senders,
                 slots);
@@ -219,7 +229,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
         // A server that has not received anything yet has replayed all its WAL once it waits for
         // more.
         String replayedAll = version >= 100_000 ? WAITS_FOR_WAL : "true";
-        String archive = version >= 120_000 ? "current_setting('restore_command') <> ''" : "false";
+        String archive = version >= 120_000 ? "current_setting('restore_command')" : "''";
         return """
         SELECT r.standby, s.system_identifier::text AS system_id, pg_postmaster_start_time() AS started, pg_conf_load_time()::text AS loaded,
             CASE WHEN r.standby THEN 0 ELSE

@@ -107,9 +107,21 @@ public final class ConfigFiles {
         }
         if (recovery != null && version.atLeast(120_000)) {
             text.append("\n# recovery\n");
-            recovery.parameters().forEach((name, value) -> line(text, name, value));
+            recoveryLines(text, recovery, data.hasStandbySignal());
         }
         return write(conf(), text.toString());
+    }
+
+    private void recoveryLines(StringBuilder text, RecoverySettings recovery, boolean standby)
+            throws IOException {
+        Map<String, String> values = new TreeMap<>(recovery.parameters());
+        String command = values.getOrDefault(RestoreGate.SETTING, "");
+        if (standby && !command.isBlank()) {
+            RestoreGate gate = new RestoreGate(data);
+            gate.install();
+            values.put(RestoreGate.SETTING, gate.wrap(command));
+        }
+        values.forEach((name, value) -> line(text, name, value));
     }
 
     public static void line(StringBuilder text, String name, String value) {
@@ -167,11 +179,13 @@ public final class ConfigFiles {
         }
     }
 
-    /// Returns a recovery setting as the agent wrote it, on any version; empty if it is not set.
+    /// Returns a recovery setting as the agent wrote it, on any version; empty if it is not set. A
+    /// command is the user's, without the [RestoreGate].
     public String writtenRecoverySetting(String name) {
-        return data.version().atLeast(120_000)
-                ? Objects.requireNonNullElse(written(name), "")
-                : recoverySetting(name);
+        return RestoreGate.unwrap(
+                data.version().atLeast(120_000)
+                        ? Objects.requireNonNullElse(written(name), "")
+                        : recoverySetting(name));
     }
 
     private static @Nullable String value(List<String> lines, String name) {
@@ -319,7 +333,7 @@ public final class ConfigFiles {
             Files.deleteIfExists(file);
         } else {
             StringBuilder text = new StringBuilder();
-            recovery.parameters().forEach((name, value) -> line(text, name, value));
+            recoveryLines(text, recovery, standby);
             write(file, text.toString());
         }
     }

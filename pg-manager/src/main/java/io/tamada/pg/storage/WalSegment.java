@@ -2,7 +2,9 @@ package io.tamada.pg.storage;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,5 +35,19 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
         long perPart = 0x1_0000_0000L / size;
         return String.format(
                 Locale.ROOT, "%08X%08X%08X", timeline.value(), number / perPart, number % perPart);
+    }
+
+    /// Returns the name of a segment on the timeline that has all of it.
+    ///
+    /// @param history that of `latest`; null if it is unknown
+    public static String name(
+            @Nullable TimelineHistory history, Timeline latest, long number, long size) {
+        Timeline timeline =
+                Objects.requireNonNullElse(history, TimelineHistory.EMPTY).switches().stream()
+                        .filter(end -> number < end.at().value() / size)
+                        .map(TimelineHistory.Switch::parent)
+                        .findFirst()
+                        .orElse(latest);
+        return name(timeline, Lsn.of(number * size), size);
     }
 }

@@ -8,6 +8,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.IncompleteSegments;
+import io.tamada.pg.archive.PromotionArchive;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Command;
@@ -47,6 +48,7 @@ public final class Promotion {
     private final Configuration configuration;
     private final Changes changes;
     private final TargetTimeline target;
+    private final PromotionArchive archive;
 
     /// Restarts the standby without an upstream.
     @FunctionalInterface
@@ -59,8 +61,10 @@ public final class Promotion {
             ServerRuntimeState memory,
             Configuration configuration,
             Changes changes,
-            TargetTimeline target) {
+            TargetTimeline target,
+            PromotionArchive archive) {
         this.target = target;
+        this.archive = archive;
         time = background.time();
         configuring = background.job("configure-primary");
         this.memory = memory;
@@ -81,8 +85,7 @@ public final class Promotion {
             return refused;
         }
 
-        try {
-
+        try (PromotionArchive.Wait wait = archive.begin(instance)) {
             if (!inRecovery(instance)) {
                 return promoted(instance);
             }
@@ -90,12 +93,14 @@ public final class Promotion {
                 throw new InterruptedException();
             }
             ResentSegment.complete(instance.data);
-            new HistoryFiles(instance.data).skip(instance, task.skipped());
+            new HistoryFiles(instance.data)
+                    .skip(instance, task.skipped(), Deadline.after(time, wait.limit()));
             if (target.pinForPromotion(instance, task.skipped()) && !restarted(restart)) {
                 return new TaskResult.Failed(
                         "could not restart the standby on its own timeline: not promoted", true);
             }
             new IncompleteSegments(instance.data).beforePromotion();
+            wait.open();
             refused = order(instance, task.lease());
             if (refused != null) {
                 return refused;
@@ -103,7 +108,7 @@ public final class Promotion {
             if (!instance.data.version().atLeast(130_000)) {
                 resumeReplay(instance);
             }
-            return awaitWritable(instance, task.timeout());
+            return awaitWritable(instance, wait, task.timeout());
         } catch (IOException e) {
             return new TaskResult.Failed("could not write the files for the promotion: " + e, true);
         } catch (SQLException e) {
@@ -158,8 +163,9 @@ public final class Promotion {
 
     /// A promote request cannot be withdrawn. If the task is cancelled, the server is stopped
     /// before it accepts writes.
-    private TaskResult awaitWritable(PostgresInstance instance, Duration timeout)
-            throws SQLException, InterruptedException {
+    private TaskResult awaitWritable(
+            PostgresInstance instance, PromotionArchive.Wait wait, Duration timeout)
+            throws IOException, SQLException, InterruptedException {
         boolean wanted = false;
         try {
             configuration.changeRole(MemberRole.PROMOTED);
@@ -167,6 +173,7 @@ public final class Promotion {
                     ProgressMeter.ofWork(time, () -> ServerProcesses.startup(instance));
             Deadline conflicts = Deadline.after(time, CONFLICT_WAIT);
             while (inRecovery(instance)) {
+                wait.enforce();
                 if (conflicts.hasPassed() && instance.data.version().atLeast(100_000)) {
                     instance.sql.execute(ConflictingQueries.END);
                     conflicts = Deadline.after(time, CONFLICT_WAIT);
@@ -180,7 +187,7 @@ public final class Promotion {
             }
             wanted = true;
             return promoted(instance);
-        } catch (SQLException e) {
+        } catch (IOException | SQLException e) {
             wanted = !Thread.currentThread().isInterrupted();
             throw e;
         } finally {

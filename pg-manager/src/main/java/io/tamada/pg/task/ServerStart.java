@@ -24,6 +24,7 @@ import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.storage.CopyMark;
+import io.tamada.pg.storage.RestoreGate;
 import io.tamada.pg.timeline.LeaderHistory;
 import io.tamada.pg.timeline.ResentSegment;
 import java.io.IOException;
@@ -164,6 +165,7 @@ public final class ServerStart {
                 ServerRole.Source source = new ServerRole.Source(upstream, leading);
                 new Backlog(instance).record();
                 new CopyMark(instance.data).keep();
+                new RestoreGate(instance.data).reset();
                 if (RecoverySettings.readsArchive(instance.settings, memory.ordered.cluster())) {
                     LeaderHistory.fetch(instance, upstream);
                 }

@@ -4,6 +4,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.ha.time.Deadline;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.wal.ArchiveCommands;
@@ -30,8 +31,6 @@ public final class HistoryFiles {
 
     private static final String PLACEHOLDER = "1\t0/1\tnumber skipped by Tamada\n";
 
-    private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(10);
-
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
     private final DataDirectory data;
@@ -57,7 +56,7 @@ public final class HistoryFiles {
     }
 
     /// Whether there is a history file that is not a placeholder.
-    boolean isReal(int timeline) {
+    public boolean isReal(int timeline) {
         return isReal(file(timeline));
     }
 
@@ -106,7 +105,7 @@ public final class HistoryFiles {
     }
 
     /// Returns where the history of one timeline leaves another; null if it does not contain it.
-    @Nullable Lsn forkOf(int timeline, int ancestor) {
+    public @Nullable Lsn forkOf(int timeline, int ancestor) {
         TimelineHistory history = isReal(timeline) ? data.history(Timeline.of(timeline)) : null;
         return history == null
                 ? null
@@ -121,7 +120,9 @@ public final class HistoryFiles {
     ///
     /// Their files are archived too, because a recovery from the archive would otherwise stop
     /// counting at the gap and miss every later timeline.
-    public void skip(PostgresInstance instance, List<Timeline> timelines)
+    ///
+    /// @param by the end of the wait for the archive
+    public void skip(PostgresInstance instance, List<Timeline> timelines, Deadline by)
             throws IOException, InterruptedException {
         for (Timeline timeline : timelines) {
             int number = timeline.value();
@@ -129,7 +130,8 @@ public final class HistoryFiles {
                     restore(
                             instance,
                             instance.files.writtenRecoverySetting("restore_command"),
-                            number);
+                            number,
+                            by.remaining());
             if (!exists(number)) {
                 writePlaceholder(number);
             }
@@ -137,6 +139,15 @@ public final class HistoryFiles {
                 Files.deleteIfExists(status(number, ".done"));
                 DurableFiles.write(
                         status(number, ".ready"), "", DurableFiles.permissionsIn(data.root()));
+            }
+        }
+    }
+
+    /// Makes the next promotion pass over the numbers after `own` that the archive has.
+    public void take(int own, int highest) throws IOException {
+        for (int number = own + 1; own > 0 && number <= highest; number++) {
+            if (!exists(number)) {
+                writePlaceholder(number);
             }
         }
     }
@@ -175,9 +186,9 @@ public final class HistoryFiles {
     /// Copies a history file from the archive.
     ///
     /// @return false if the archive does not have it or did not respond in time
-    boolean restore(PostgresInstance instance, String command, int timeline)
+    boolean restore(PostgresInstance instance, String command, int timeline, Duration timeout)
             throws IOException, InterruptedException {
-        if (command.isBlank()) {
+        if (command.isBlank() || !timeout.isPositive()) {
             return false;
         }
         Path target = file(timeline);
@@ -189,7 +200,7 @@ public final class HistoryFiles {
                                     command,
                                     String.valueOf(target.getFileName()),
                                     temporary,
-                                    RESTORE_TIMEOUT)
+                                    timeout)
                             .succeeded()
                     || !Files.exists(temporary)) {
                 return false;

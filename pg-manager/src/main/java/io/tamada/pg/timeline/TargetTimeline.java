@@ -11,6 +11,7 @@ import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.storage.RestoreGate;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps a standby on the cluster's timelines.
 ///
@@ -41,6 +43,10 @@ public final class TargetTimeline {
     private static final Duration STALLED = Duration.ofSeconds(10);
 
     private static final Duration RESTORE_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(10);
+
+    /// A standby with WAL of its own may be needed for an election, and asks again when it runs.
+    private static final Duration RESTORE_BEFORE_START = Duration.ofSeconds(3);
 
     private final TimeSource time;
     private final Job restoring;
@@ -48,6 +54,10 @@ public final class TargetTimeline {
 
     /// The newest history file at the last start. No file up to it is a reason to restart again.
     private volatile int considered;
+
+    /// The newest timeline at the last start, if the data was already past its fork point;
+    /// otherwise 0.
+    private volatile int passed;
 
     /// The timeline to which the next start is pinned; 0 for none.
     private final AtomicInteger nextStart = new AtomicInteger();
@@ -87,8 +97,21 @@ public final class TargetTimeline {
         HistoryFiles files = new HistoryFiles(instance.data);
         // Received WAL is never ignored: the DCS may be older than the data.
         int own = Math.max(control.latestTimeline().value(), files.newestWithWal());
-        fetch(instance, recovery.parameters().getOrDefault("restore_command", ""), own);
+        if (own > 1 && !files.exists(own)) {
+            // Without that file the server would take its timeline for one without ancestors.
+            new RestoreGate(instance.data).open();
+        }
+        fetch(
+                instance,
+                recovery.parameters().getOrDefault("restore_command", ""),
+                own,
+                instance.data.hasBackupLabel() ? RESTORE_TIMEOUT : RESTORE_BEFORE_START);
         considered = files.newest(own);
+        passed = hasPassedFork(control, own, files.forkOf(considered, own)) ? considered : 0;
+        if (passed != 0) {
+            // PostgreSQL would refuse to start, and nobody could read what only this member has.
+            return recovery.with(SETTING, Integer.toString(own));
+        }
         String target = choose(files, own);
         if (!target.equals(LATEST)) {
             LOG.log(
@@ -98,6 +121,14 @@ public final class TargetTimeline {
                     target);
         }
         return recovery.with(SETTING, target);
+    }
+
+    private static boolean hasPassedFork(ControlData control, int own, @Nullable Lsn fork) {
+        Lsn replayed = control.minRecoveryEnd();
+        return fork != null
+                && control.latestTimeline().value() == own
+                && (!control.checkpoint().isBefore(fork)
+                        || (replayed != null && replayed.isAfter(fork)));
     }
 
     /// Prepares a standby for its promotion if it has the history file of a lost primary, but not
@@ -139,14 +170,14 @@ public final class TargetTimeline {
     }
 
     /// Brings the history files after `own` up to date with the archive and the cluster.
-    private void fetch(PostgresInstance instance, String command, int own)
+    private void fetch(PostgresInstance instance, String command, int own, Duration timeout)
             throws IOException, InterruptedException {
         HistoryFiles files = new HistoryFiles(instance.data);
         for (int timeline = own + 1; ; timeline++) {
             if (!isForeign(timeline)) {
                 files.removePlaceholder(timeline);
             }
-            if (!files.exists(timeline) && !files.restore(instance, command, timeline)) {
+            if (!files.exists(timeline) && !files.restore(instance, command, timeline, timeout)) {
                 return;
             }
             if (isForeign(timeline)) {
@@ -214,7 +245,7 @@ public final class TargetTimeline {
         if (cluster.isEmpty() || cluster.higher(pinned) != null) {
             fetchInBackground(instance, pinned);
         }
-        return IntStream.rangeClosed(pinned + 1, files.newest(pinned))
+        return IntStream.rangeClosed(Math.max(pinned, passed) + 1, files.newest(pinned))
                 .anyMatch(t -> !isForeign(t) && files.isReal(t));
     }
 
@@ -237,7 +268,8 @@ public final class TargetTimeline {
                         fetch(
                                 instance,
                                 instance.files.writtenRecoverySetting("restore_command"),
-                                pinned));
+                                pinned,
+                                RESTORE_TIMEOUT));
     }
 
     /// Returns the timeline in the configuration file; 0 if it is not a number.

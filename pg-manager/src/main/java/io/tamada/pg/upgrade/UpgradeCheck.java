@@ -6,6 +6,7 @@ import io.tamada.ha.upgrade.MemberCheck;
 import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.Credentials;
+import io.tamada.pg.archive.Delivery;
 import io.tamada.pg.process.DetachedLauncher;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
@@ -17,7 +18,6 @@ import io.tamada.pg.settings.ReplicaMethod;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.wal.Spool;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
@@ -303,7 +303,7 @@ final class UpgradeCheck {
 
     /// Nothing would deliver these files once the system identifier has changed.
     private void checkSpool() throws IOException, InterruptedException {
-        int waiting = Spool.of(instance).size();
+        int waiting = Delivery.missedInSpool(instance);
         if (waiting > 0) {
             problem(
                     waiting + " WAL files from before a change of roles are not archived",

@@ -11,6 +11,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.recovery.ConnectionRules;
 import io.tamada.ha.policy.recovery.RewindState;
@@ -110,25 +111,25 @@ public final class Handover {
     public static boolean isComplete(
             DecisionContext d, ClusterView view, @Nullable FailoverRequest request, Lsn mine) {
         return d.standbyCluster()
-                || (wasReleased(d, view, request) && !mine.isBefore(view.status().optime()));
+                || (wasReleased(d.seen, view, request) && !mine.isBefore(view.status().optime()));
     }
 
     /// Whether the old leader has released the lease and this standby lacks some of its WAL.
     public static boolean isIncomplete(
             DecisionContext d, ClusterView view, @Nullable FailoverRequest request, Lsn mine) {
         return !d.standbyCluster()
-                && wasReleased(d, view, request)
+                && wasReleased(d.seen, view, request)
                 && mine.isBefore(view.status().optime());
     }
 
     /// The member key expires together with the lease. If member keys do not expire, the key of a
     /// failed leader still shows it as running.
-    private static boolean wasReleased(
-            DecisionContext d, ClusterView view, @Nullable FailoverRequest request) {
+    static boolean wasReleased(
+            Observation seen, ClusterView view, @Nullable FailoverRequest request) {
         MemberStatus old =
                 request instanceof FailoverRequest.Switchover s ? view.member(s.leader()) : null;
         return old != null
-                && (d.seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE
+                && (seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE
                         || !old.isRunning());
     }
 }

@@ -1,0 +1,120 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.WalSegment;
+import io.tamada.pg.timeline.HistoryFiles;
+import io.tamada.pg.wal.ArchiveCommands;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out why a standby leader that reads only the archive does not advance. Its source may just
+/// be idle, so an alarm needs evidence from the archive.
+public final class ArchiveSupply {
+
+    private static final Duration STILL = Duration.ofSeconds(15);
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    private final Job job;
+    private volatile @Nullable Place place;
+    private volatile @Nullable Finding finding;
+
+    private record Place(String command, Timeline timeline, Lsn position) {}
+
+    private record Finding(Place place, Problem problem) {}
+
+    public ArchiveSupply(Background background) {
+        job = background.job("archive-supply");
+    }
+
+    /// Returns immediately.
+    public void update(PostgresInstance instance, LocalPostgres seen) {
+        Timeline timeline = seen.timeline();
+        Place now =
+                seen instanceof LocalPostgres.Standby standby
+                                && standby.upstream()
+                                        instanceof Upstream.Remote(StandbyCluster remote)
+                                && remote.host() == null
+                                && remote.restoreCommand() != null
+                                && timeline != null
+                        ? new Place(remote.restoreCommand(), timeline, standby.position())
+                        : null;
+        if (now == null || !now.equals(place)) {
+            place = now;
+            job.dueIn(STILL);
+        } else {
+            job.poll(
+                    INTERVAL,
+                    () -> {
+                        Problem found = examine(instance, now);
+                        finding = found == null ? null : new Finding(now, found);
+                    });
+        }
+    }
+
+    public List<Problem> problems() {
+        Finding known = finding;
+        return known != null && known.place().equals(place) ? List.of(known.problem()) : List.of();
+    }
+
+    private static @Nullable Problem examine(PostgresInstance instance, Place at)
+            throws IOException, InterruptedException {
+        HistoryFiles files = new HistoryFiles(instance.data);
+        int own = at.timeline().value();
+        int newest = files.newest(own);
+        Lsn fork = files.forkOf(newest, own);
+        if (newest > own
+                && files.isReal(newest)
+                && (fork == null || fork.isBefore(at.position()))) {
+            return problem(
+                    "it has replayed WAL of timeline %d that timeline %d does not continue"
+                            .formatted(own, newest),
+                    "set standby_cluster.host, so that the members are rewound, or create this cluster again from a backup");
+        }
+        long size = files.segmentSize();
+        if (size == 0) {
+            return null;
+        }
+        ArchiveCommands archive = new ArchiveCommands(instance);
+        String needed = name(instance, at, newest, size, 0);
+        if (archive.has(at.command(), needed)) {
+            // Replay is delayed or paused, or the segment is not finished.
+            return null;
+        }
+        if (archive.has(at.command(), name(instance, at, newest, size, 1))) {
+            return problem(
+                    "the archive lacks " + needed + ", but has the next segment",
+                    "archive that segment from the source cluster, or set standby_cluster.host");
+        }
+        String last = name(instance, at, newest, size, -1);
+        return archive.has(at.command(), last)
+                ? null
+                : problem(
+                        "restore_command returns neither " + needed + " nor the segment before it",
+                        "check standby_cluster.restore_command, and the PostgreSQL log on this member");
+    }
+
+    /// Returns the name under which the source archives a segment near the standby's position.
+    private static String name(
+            PostgresInstance instance, Place at, int newest, long size, int distance) {
+        long number = Math.max(1, at.position().value() / size + distance);
+        Timeline latest = Timeline.of(newest);
+        return WalSegment.name(instance.data.history(latest), latest, number, size);
+    }
+
+    private static Problem problem(String cause, String remedy) {
+        return AlarmCode.STANDBY_WITHOUT_WAL.problem(
+                MemberStatus.NO_WAL + " from the archive (" + cause + ")", remedy);
+    }
+}

@@ -1,0 +1,167 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.port.ArchiveNeed;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.process.Job;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.RestoreGate;
+import io.tamada.pg.timeline.HistoryFiles;
+import io.tamada.pg.wal.ArchiveCommands;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Limits how long a promotion waits for the archive.
+///
+/// PostgreSQL asks it for further WAL, and for the timeline numbers that are taken. When the
+/// archive has delivered no WAL for as long as the [ArchiveNeed] allows, the promotion goes on
+/// without it. So a standby also asks for those numbers beforehand.
+public final class PromotionArchive {
+
+    private static final System.Logger LOG = System.getLogger(PromotionArchive.class.getName());
+    private static final Duration SHORT = Duration.ofSeconds(1);
+    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
+    private static final Duration LOOK = Duration.ofMillis(50);
+
+    private final TimeSource time;
+    private final Job job;
+    private final ArchiveRequests requests;
+    private volatile ArchiveNeed need = ArchiveNeed.UNKNOWN;
+    private volatile int timeline;
+
+    /// The highest timeline that the archive is known to have; 0 if none is later than the
+    /// standby's.
+    private volatile int taken;
+
+    /// How long the archive took for its last answer; zero if it gave none.
+    private volatile Duration latency = Duration.ZERO;
+
+    public PromotionArchive(Background background, ArchiveRequests requests) {
+        time = background.time();
+        job = background.job("archive-timelines");
+        this.requests = requests;
+    }
+
+    public void expect(ArchiveNeed next) {
+        need = next;
+    }
+
+    /// Returns immediately.
+    public void update(PostgresInstance instance, LocalPostgres seen) {
+        Timeline own = seen.timeline();
+        if (seen instanceof LocalPostgres.Standby && own != null) {
+            timeline = own.value();
+            job.poll(INTERVAL, () -> askForTimelines(instance));
+        }
+    }
+
+    private void askForTimelines(PostgresInstance instance)
+            throws IOException, InterruptedException {
+        String command = instance.files.writtenRecoverySetting(RestoreGate.SETTING);
+        int newest = new HistoryFiles(instance.data).newest(timeline);
+        for (int next = newest + 1; !command.isBlank(); next++) {
+            long asked = time.nanos();
+            CommandResult answer =
+                    new ArchiveCommands(instance)
+                            .tryRestore(command, HistoryFiles.name(next), LONG);
+            latency =
+                    answer.isInconclusive()
+                            ? Duration.ZERO
+                            : Duration.ofNanos(time.nanos() - asked);
+            if (!answer.succeeded()) {
+                taken = answer.isInconclusive() ? taken : Math.min(taken, next - 1);
+                return;
+            }
+            taken = Math.max(taken, next);
+        }
+    }
+
+    /// Begins the wait of one promotion.
+    public Wait begin(PostgresInstance instance) {
+        return new Wait(instance);
+    }
+
+    /// The wait of one promotion.
+    public final class Wait implements AutoCloseable {
+        private final PostgresInstance instance;
+        private final RestoreGate gate;
+        private final boolean reads;
+        private final Duration limit;
+        private Deadline until;
+        private @Nullable String replayed;
+
+        private Wait(PostgresInstance instance) {
+            this.instance = instance;
+            gate = new RestoreGate(instance.data);
+            reads = !instance.files.writtenRecoverySetting(RestoreGate.SETTING).isBlank();
+            Duration usual = Collections.min(List.of(latency.multipliedBy(2), LONG));
+            limit = need == ArchiveNeed.NONE ? Collections.max(List.of(SHORT, usual)) : LONG;
+            until = Deadline.after(time, limit);
+            requests.promoting(true);
+            if (reads && timeline > 0) {
+                job.request(() -> askForTimelines(instance));
+            }
+        }
+
+        /// How long the agent itself may wait for the archive.
+        public Duration limit() {
+            return limit;
+        }
+
+        /// Called before the server is told to promote.
+        public void open() throws IOException, SQLException {
+            if (reads) {
+                replayed = replayed();
+                until = Deadline.after(time, limit);
+                gate.open();
+            }
+        }
+
+        /// Ends the server's request if the archive has had its time. Called periodically.
+        public void enforce() throws IOException, SQLException {
+            if (!reads || need == ArchiveNeed.UNKNOWN || !until.hasPassed()) {
+                return;
+            }
+            until = Deadline.after(time, LOOK);
+            OsProcess script = ArchiveRequests.running(instance);
+            if (script == null) {
+                return;
+            }
+            if (!gate.isClosed()) {
+                String before = replayed;
+                replayed = replayed();
+                if (!Objects.equals(before, replayed)) {
+                    until = Deadline.after(time, limit);
+                    return;
+                }
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "The archive has delivered no WAL for {0} ms: promoting without it",
+                        Long.toString(limit.toMillis()));
+                new HistoryFiles(instance.data).take(timeline, taken);
+                gate.close();
+            }
+            ArchiveRequests.cancel(script);
+        }
+
+        private @Nullable String replayed() throws SQLException {
+            return instance.sql.one("SELECT pg_last_wal_replay_lsn()");
+        }
+
+        @Override
+        public void close() {
+            requests.promoting(false);
+        }
+    }
+}
