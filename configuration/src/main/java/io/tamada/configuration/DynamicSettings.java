@@ -74,6 +74,10 @@ final class DynamicSettings {
                             "standby_cluster.recovery_min_apply_delay",
                             OPTIONAL_TEXT,
                             "Delay before the standby leader applies WAL."),
+                    dynamic(
+                            "standby_cluster.handover_from",
+                            OPTIONAL_TEXT,
+                            "Set by the primary that is demoted, until the other site has its last WAL. No member is rewound while it is set."),
                     dynamic(DynamicKeys.ARCHIVED_TIMELINE),
                     dynamic(DynamicKeys.MEMBER_SLOTS_TTL),
                     dynamic(DynamicKeys.MANAGE_SYNCHRONIZED_STANDBY_SLOTS),

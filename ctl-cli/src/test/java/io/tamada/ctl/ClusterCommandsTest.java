@@ -406,6 +406,26 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void demoteClusterFailsWhileTheOtherSiteLacksTheLastWal() {
+        bench.members.answer("PATCH /config", 200, "{}");
+        bench.whileWaiting(
+                100,
+                () -> {
+                    bench.key(
+                            "config",
+                            "{\"standby_cluster\":{\"host\":\"far\",\"handover_from\":\"pg0\"}}");
+                    bench.key(
+                            "members/pg0",
+                            "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"standby_leader\"}");
+                });
+
+        Bench.Ran ran = bench.run("demote-cluster --host far --force");
+
+        assertThat(ran.err()).contains("the other site is not known to have the last WAL of pg0");
+        assertThat(ran.code()).isEqualTo(1);
+    }
+
+    @Test
     void promoteClusterWaitsNoLongerThanItsBound() {
         bench.key(
                 "members/pg0",

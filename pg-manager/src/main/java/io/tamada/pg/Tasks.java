@@ -323,7 +323,7 @@ final class Tasks {
                                 null,
                                 null,
                                 false,
-                                false,
+                                ServerStop.Successor.NONE,
                                 ServerStop.Remainder.NEXT_RUN),
                         restarting);
         if (!stopped.succeeded()) {

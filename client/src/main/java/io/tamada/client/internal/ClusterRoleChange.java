@@ -4,10 +4,12 @@ import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.StandbySource;
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.StandbyCluster;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -25,6 +27,9 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
     /// 15 minutes: longer than a restart with crash recovery takes on most hosts. The role change
     /// continues after this timeout.
     private static final int POLLS_MAX = 900;
+
+    /// How long the other site may take to show the last WAL, once this cluster is a standby.
+    private static final int HANDOVER_POLLS = 20;
 
     /// Converts a source to the `standby_cluster` section.
     ///
@@ -84,8 +89,9 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
     }
 
     /// Waits until the leader runs in its new role and the previous leader is running. A demotion
-    /// whose shutdown checkpoint was not archived is reported as failed.
+    /// fails if its shutdown checkpoint was not archived, or has not reached the other site.
     public OperationResult await(MemberName previousLeader) {
+        int handoverPolls = 0;
         for (int poll = 0; poll < POLLS_MAX && access.sleeper().sleep(POLL); poll++) {
             GroupView view = access.dcs().read();
             MemberStatus leader = view.leader();
@@ -96,6 +102,23 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
                     && leader.isRunning()
                     && previous != null
                     && previous.isRunning()) {
+                var config = view.view().config();
+                if (isDemotion()
+                        && config != null
+                        && StandbyCluster.handoverFrom(config.value()) != null) {
+                    if (++handoverPolls < HANDOVER_POLLS) {
+                        continue;
+                    }
+                    return new OperationResult(
+                            Outcome.REFUSED,
+                            leader.alarms().stream()
+                                    .filter(alarm -> alarm.is(AlarmCode.SITE_HANDOVER_INCOMPLETE))
+                                    .map(Alarm::text)
+                                    .findFirst()
+                                    .orElse(
+                                            "the other site is not known to have the last WAL of "
+                                                    + previousLeader));
+                }
                 String done = "Cluster %s is %sd".formatted(access.dcs().name(), verb());
                 access.progress().step(done);
                 return previous.alarms().stream()

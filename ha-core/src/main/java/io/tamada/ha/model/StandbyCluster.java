@@ -21,8 +21,16 @@ public record StandbyCluster(
         @Nullable String archiveCleanupCommand,
         @Nullable String recoveryMinApplyDelay) {
 
+    /// The setting that names the demoted primary until the other site has all its WAL.
+    public static final String HANDOVER_FROM = "standby_cluster.handover_from";
+
     public StandbyCluster {
         createReplicaMethods = List.copyOf(createReplicaMethods);
+    }
+
+    /// Returns [#HANDOVER_FROM] of a dynamic configuration; null if it is not set.
+    public static @Nullable String handoverFrom(ConfigDocument dynamic) {
+        return text(dynamic.section("standby_cluster"), "handover_from");
     }
 
     /// Parses the section; returns null if it has no host, port or restore command.

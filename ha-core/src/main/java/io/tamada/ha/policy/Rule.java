@@ -190,7 +190,9 @@ public enum Rule {
     WAIT_FOR_CANDIDATE(
             "stopped for a switchover: keeping the leader key until the candidate has all WAL: %s"),
     GO_ON_LEADING("the switchover would lose commits: starting as the primary again: %s"),
+    BEGIN_SITE_HANDOVER("recording that the other site must receive the last WAL"),
     DEMOTE_CLUSTER("demoting to a standby cluster"),
+    END_SITE_HANDOVER("the other site has the last WAL of this cluster"),
     RESTORE_CONFIG("restoring the dynamic configuration in the DCS"),
     CHECKPOINT_AFTER_PROMOTE("starting the checkpoint after promotion"),
     PUBLISH_HISTORY("publishing the timeline history"),

@@ -495,7 +495,7 @@ class LeaderRulesTest {
 
     @Test
     void a_primary_becomes_standby_leader_when_the_cluster_is_told_to_follow_another() {
-        given().standbyCluster()
+        given().config("standby_cluster", Map.of("host", "far", "handover_from", "a"))
                 .iLead()
                 .primary()
                 .turn()

@@ -22,6 +22,7 @@ import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.storage.BranchStart;
 import io.tamada.pg.storage.ControlFile;
+import io.tamada.pg.storage.RestoreGate;
 import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.storage.WalRecords;
 import java.sql.Connection;
@@ -53,14 +54,60 @@ public final class DivergenceCheck {
             // Asked first, so that the position is final.
             boolean replayed = hasReplayedAll(instance);
             Local local = local(instance, by);
-            if (local == null) {
-                return new Divergence.Undecided("could not determine the end of the local WAL");
-            }
-            return compare(instance, local, replayed, SourceCheck.primaryOf(instance, address), by);
+            Divergence found =
+                    local == null
+                            ? new Divergence.Undecided(
+                                    "could not determine the end of the local WAL")
+                            : compare(
+                                    instance,
+                                    local,
+                                    replayed,
+                                    SourceCheck.primaryOf(instance, address),
+                                    by);
+            return found instanceof Divergence.Undecided
+                            && source instanceof Upstream.Remote
+                            && isWithinAny(instance, replayed, address, by)
+                    ? new Divergence.None()
+                    : found;
         } catch (SQLException e) {
             return new Divergence.Undecided(
                     "could not query the source " + address.urlForm() + ": " + Sql.problem(e));
         }
+    }
+
+    /// Whether a server of another site has all WAL of this running standby on the same timeline.
+    /// That is evident even if that site has no primary.
+    private static boolean isWithinAny(
+            PostgresInstance instance, boolean replayed, ServerAddress site, Deadline by)
+            throws InterruptedException {
+        boolean settled =
+                replayed
+                        || !instance.data.version().atLeast(100_000)
+                        || new RestoreGate(instance.data).isOpen();
+        ControlData own =
+                settled && instance.postmaster.find() != null
+                        ? instance.control.ifKnown(by.remaining())
+                        : null;
+        for (ServerAddress one : site.each()) {
+            if (own == null || by.hasPassed()) {
+                break;
+            }
+            try (RemoteSession connection =
+                    RemoteLogin.open(instance, SourceCheck.replication(instance, one))) {
+                SourceHistory.Identity theirs = SourceHistory.Identity.of(connection);
+                String within =
+                        "SELECT pg_is_in_recovery() AND pg_last_wal_replay_lsn() <= "
+                                + Sql.literal(theirs.position().toString());
+                if (theirs.systemId().equals(own.systemId().value())
+                        && theirs.timeline().equals(own.latestTimeline())
+                        && "t".equals(instance.sql.one(within))) {
+                    return true;
+                }
+            } catch (SQLException e) {
+                // Try the next host.
+            }
+        }
+        return false;
     }
 
     private @Nullable Local local(PostgresInstance instance, Deadline by)

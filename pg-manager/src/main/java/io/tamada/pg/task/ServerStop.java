@@ -73,6 +73,15 @@ public final class ServerStop {
         AGENT
     }
 
+    /// Who continues the WAL of a primary that stops.
+    public enum Successor {
+        NONE,
+        /// A standby of this cluster, which is promoted next.
+        MEMBER,
+        /// A standby cluster, whose link may be slow.
+        SITE
+    }
+
     /// The options of a stop.
     ///
     /// @param checkpoint whether to run a checkpoint first
@@ -80,19 +89,25 @@ public final class ServerStop {
     ///   progress
     /// @param timeout when to escalate; null to escalate only on a stall
     /// @param notifyCallback whether to run `on_stop`; false during a restart
-    /// @param handover whether a standby is promoted next, if this server is the primary
     public record How(
             Mode mode,
             boolean checkpoint,
             @Nullable Duration checkpointWithin,
             @Nullable Duration timeout,
             boolean notifyCallback,
-            boolean handover,
+            Successor successor,
             Remainder remainder) {
 
         public How(
                 Mode mode, boolean checkpoint, @Nullable Duration timeout, boolean notifyCallback) {
-            this(mode, checkpoint, timeout, timeout, notifyCallback, false, Remainder.THIS_RUN);
+            this(
+                    mode,
+                    checkpoint,
+                    timeout,
+                    timeout,
+                    notifyCallback,
+                    Successor.NONE,
+                    Remainder.THIS_RUN);
         }
 
         public static How of(PostgresTask.Stop order) {
@@ -104,7 +119,11 @@ public final class ServerStop {
                     bounded ? null : order.timeout(),
                     order.timeout(),
                     true,
-                    switchover || order.reason() == PostgresTask.Stop.Reason.SHUTDOWN,
+                    switchover || order.reason() == PostgresTask.Stop.Reason.SHUTDOWN
+                            ? Successor.MEMBER
+                            : order.reason() == PostgresTask.Stop.Reason.DEMOTE_CLUSTER
+                                    ? Successor.SITE
+                                    : Successor.NONE,
                     switchover ? Remainder.AGENT : Remainder.THIS_RUN);
         }
     }
@@ -133,7 +152,7 @@ public final class ServerStop {
         if (how.checkpoint() && how.mode() == Mode.FAST && ready) {
             progress.detail("checkpoint");
             checkpoint(instance, how.checkpointWithin());
-            if (how.handover()) {
+            if (how.successor() == Successor.MEMBER) {
                 new SegmentSwitch(instance, time)
                         .run(
                                 Objects.requireNonNullElse(
@@ -192,7 +211,7 @@ public final class ServerStop {
     private boolean signalAndWait(PostgresInstance instance, OsProcess process, How how)
             throws InterruptedException {
         if (how.mode() == Mode.FAST) {
-            ShutdownWatch watch = new ShutdownWatch(instance, time, how.remainder());
+            ShutdownWatch watch = new ShutdownWatch(instance, time, how);
             instance.postmaster.shutDown(process, Signal.INT);
             boolean gone = awaitGone(instance, process, how.timeout(), watch);
             Problem notice = watch.notice();

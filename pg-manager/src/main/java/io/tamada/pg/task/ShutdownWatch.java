@@ -55,17 +55,25 @@ final class ShutdownWatch {
     private final ProgressMeter meter;
     private final TimeSource time;
     private final ServerStop.Remainder remainder;
+
+    /// How much longer the sender of a standby may stall. Another site that is cut off cannot fetch
+    /// the rest later, if it connects only to a primary.
+    private final Duration senderGrace;
+
     private final Set<String> disconnected = new TreeSet<>();
     private @Nullable Deadline receiverUntil;
+    private boolean consumersTerminated;
     private boolean blockersTerminated;
     private boolean allTerminated;
     private @Nullable Deadline archiverUntil;
     private boolean archiverHandled;
 
     /// Must be created before the server is signalled, while it still accepts queries.
-    ShutdownWatch(PostgresInstance instance, TimeSource time, ServerStop.Remainder remainder) {
+    ShutdownWatch(PostgresInstance instance, TimeSource time, ServerStop.How how) {
         this.time = time;
-        this.remainder = remainder;
+        remainder = how.remainder();
+        senderGrace =
+                how.successor() == ServerStop.Successor.SITE ? stallLimit(instance) : Duration.ZERO;
         this.instance = instance;
         receiverUntil = Deadline.after(time, IDLE_RECEIVER);
         logicalSlots = logicalSlots(instance);
@@ -119,15 +127,23 @@ final class ShutdownWatch {
                 return false;
             }
         }
-        if (!blockersTerminated && meter.hasStalledFor(BEFORE_CHECKPOINT)) {
+        if (!consumersTerminated && meter.hasStalledFor(BEFORE_CHECKPOINT)) {
+            consumersTerminated = true;
+            ServerProcesses.senders(instance).stream()
+                    .filter(s -> logicalSlots.containsKey(s.pid()))
+                    .forEach(this::terminate);
+        }
+        if (!blockersTerminated && meter.hasStalledFor(BEFORE_CHECKPOINT.plus(senderGrace))) {
             blockersTerminated = true;
             blockers(ServerProcesses.senders(instance)).forEach(this::terminate);
         }
-        if (checkpointWritten && !allTerminated && meter.hasStalledFor(AFTER_CHECKPOINT)) {
+        if (checkpointWritten
+                && !allTerminated
+                && meter.hasStalledFor(AFTER_CHECKPOINT.plus(senderGrace))) {
             allTerminated = true;
             ServerProcesses.senders(instance).forEach(this::terminate);
         }
-        return !meter.hasStalledFor(stallLimit(instance));
+        return !meter.hasStalledFor(stallLimit(instance).plus(senderGrace));
     }
 
     /// On SIGTERM the archiver finishes its file and begins no other.
@@ -170,7 +186,7 @@ final class ShutdownWatch {
         senders.forEach(sender -> sent.put(sender, sent(sender)));
         Lsn highest = sent.values().stream().reduce(Lsn.ZERO, Lsn::max);
         return senders.stream()
-                .filter(s -> logicalSlots.containsKey(s.pid()) || !highest.equals(sent.get(s)))
+                .filter(s -> !logicalSlots.containsKey(s.pid()) && !highest.equals(sent.get(s)))
                 .toList();
     }
 

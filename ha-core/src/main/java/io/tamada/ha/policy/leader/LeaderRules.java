@@ -113,6 +113,10 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
 
     /// The cluster was reconfigured as a standby cluster.
     private Decision demoteCluster() {
+        Decision record = SiteHandover.begin(d, view);
+        if (record != null) {
+            return record;
+        }
         RewindState.suspect(d);
         var stop = new Stop(Stop.Mode.FAST, true, null, Stop.Reason.DEMOTE_CLUSTER);
         return d.begin(Rule.DEMOTE_CLUSTER, stop);
@@ -264,12 +268,18 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         return d.first(
                 () -> clearWonRequest(d, view),
                 this::restoreConfig,
+                () -> SiteHandover.confirm(d, view),
                 () -> CommonRules.perform(d, view),
                 () ->
                         d.seen.postgres() instanceof LocalPostgres.Primary p
                                 ? primaryRoutine(p)
                                 : new LeaderPublishRules(d, view).decide(),
-                () -> d.hold(Rule.LEADS_STANDBY_CLUSTER));
+                () ->
+                        d.holdFor(
+                                SiteHandover.isOpen(d.seen)
+                                        ? DecisionContext.shorter(LOGIN_AGAIN, d.loopWait())
+                                        : d.loopWait(),
+                                Rule.LEADS_STANDBY_CLUSTER));
     }
 
     private @Nullable Decision restoreConfig() {

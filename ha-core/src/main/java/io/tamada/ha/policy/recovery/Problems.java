@@ -17,6 +17,7 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
+import io.tamada.ha.policy.leader.SiteHandover;
 import io.tamada.ha.policy.slots.LostSlots;
 import io.tamada.ha.policy.standby.MissingWalRules;
 import io.tamada.ha.policy.sync.ApplicationNameConflicts;
@@ -58,6 +59,7 @@ public final class Problems {
                         ofStorage(seen),
                         halfRewound ? ofInterruptedRewind(seen) : diverged,
                         ofServer(seen),
+                        SiteHandover.problem(seen),
                         StartAttempts.problem(seen, memory.start().attempts()),
                         LostSlots.problem(seen),
                         ApplicationNameConflicts.problem(seen, memory.replication().senders()),

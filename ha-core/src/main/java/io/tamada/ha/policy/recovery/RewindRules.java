@@ -14,6 +14,7 @@ import io.tamada.ha.policy.agent.WaitState;
 import io.tamada.ha.policy.election.LeaderProbe;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
+import io.tamada.ha.policy.leader.SiteHandover;
 import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.policy.sync.SyncStandbyRelease;
 import io.tamada.ha.port.Divergence;
@@ -137,6 +138,9 @@ public final class RewindRules {
     private static @Nullable Decision repair(
             DecisionContext d, ClusterView view, Upstream source, RewindState.Needed needed) {
         String reason = needed.reason();
+        if (SiteHandover.isOpen(d.seen) && !needed.isForGood()) {
+            return d.pass("not rewinding WAL that the other site never received: " + reason);
+        }
         if (Problems.isOnLaterTimeline(d.seen)) {
             alarm(d);
             return d.hold(Rule.NEWER_TIMELINE_KEPT);

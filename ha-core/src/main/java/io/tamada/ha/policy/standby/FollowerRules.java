@@ -15,6 +15,7 @@ import io.tamada.ha.policy.election.ElectionState;
 import io.tamada.ha.policy.election.LeaderProbe;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
+import io.tamada.ha.policy.leader.SiteHandover;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.recovery.RewindRules;
 import io.tamada.ha.policy.recovery.RewindState;
@@ -206,6 +207,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         boolean ownKey = leader.equals(d.me()) && !d.paused();
         return d.first(
                 () -> CommonRules.perform(d, view),
+                () -> SiteHandover.confirm(d, view),
                 new LogicalSlots(d, view, standby)::copy,
                 new LogicalSlots(d, view, standby)::prove,
                 () -> ownKey ? d.hold(Rule.LEASE_NOT_REGAINED) : LeaderProbe.decide(d, view),

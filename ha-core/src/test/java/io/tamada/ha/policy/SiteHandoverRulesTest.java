@@ -1,0 +1,84 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Given.given;
+import static io.tamada.ha.policy.Given.standby;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.leader.SiteHandover;
+import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.port.Divergence;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// A running cluster is demoted, and the other site may lack its last WAL.
+class SiteHandoverRulesTest {
+
+    private static final Upstream REMOTE =
+            new Upstream.Remote(new StandbyCluster("far", 5432, null, List.of(), null, null, null));
+
+    private static Given demoted(String from) {
+        return given().config(
+                        "standby_cluster",
+                        Map.of("host", "far", "port", 5432, "handover_from", from))
+                .iLead()
+                .postgres(standby(1, 1000, REMOTE, null));
+    }
+
+    private static String handoverFrom(DcsEntry written) {
+        return String.valueOf(StandbyCluster.handoverFrom(((DcsEntry.Config) written).document()));
+    }
+
+    @Test
+    void the_primary_stops_only_after_it_has_recorded_the_handover() {
+        Turn turn =
+                given().standbyCluster().iLead().primary().refuses(Rule.BEGIN_SITE_HANDOVER).turn();
+
+        turn.never(Rule.DEMOTE_CLUSTER);
+        assertThat(handoverFrom(turn.wrote(Rule.BEGIN_SITE_HANDOVER))).isEqualTo("a");
+    }
+
+    @Test
+    void nothing_is_recorded_for_a_site_that_is_known_only_by_its_archive() {
+        given().config("standby_cluster", Map.of("restore_command", "fetch"))
+                .iLead()
+                .primary()
+                .turn()
+                .goes(Rule.DEMOTE_CLUSTER);
+    }
+
+    @Test
+    void it_ends_when_the_other_site_has_the_wal() {
+        Turn turn = demoted("a").compared(new Divergence.None()).turn();
+
+        assertThat(handoverFrom(turn.wrote(Rule.END_SITE_HANDOVER))).isEqualTo("null");
+    }
+
+    @Test
+    void it_stays_open_with_an_alarm_while_that_is_unknown() {
+        Given unknown = demoted("a").compared(new Divergence.Undecided("unreachable"));
+
+        unknown.turn().never(Rule.END_SITE_HANDOVER);
+        assertThat(SiteHandover.problem(unknown.observation())).isNotNull();
+    }
+
+    @Test
+    void only_the_former_primary_can_end_it() {
+        demoted("b").compared(new Divergence.None()).turn().never(Rule.END_SITE_HANDOVER);
+    }
+
+    @Test
+    void no_member_is_rewound_until_an_operator_ends_it() {
+        Turn kept =
+                demoted("b")
+                        .rewind(new RewindState.Check())
+                        .compared(new Divergence.Diverged("ahead"))
+                        .turn()
+                        .never(Rule.REWIND);
+
+        kept.after().standbyCluster().turn().ends(Rule.REWIND);
+    }
+}
