@@ -66,6 +66,7 @@ import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.server.TemporaryLogin;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.slot.LogicalSlotCopy;
 import io.tamada.pg.slot.ReplicationSlots;
 import io.tamada.pg.slot.SlotProof;
 import io.tamada.pg.sql.ConflictingQueries;
@@ -131,7 +132,7 @@ public final class PostgresManager implements PostgresControl {
     private final ReplicationSource source;
     private final SynchronousNames synchronousNames;
     private final ReplicationSlots slots;
-    private final SlotProof slotProof = new SlotProof();
+    private final SlotProof slotProof;
     private final DivergenceCheck divergence;
     private final LocalLineage lineage = new LocalLineage();
     private final OriginFile origin;
@@ -182,6 +183,7 @@ public final class PostgresManager implements PostgresControl {
         this.time = time;
         local = settings;
         background = new Background(time);
+        slotProof = new SlotProof(background);
         standbys = new StandbyWatch(background, session, changes);
         origin = new OriginFile(background);
         flushes = background.job("copy-mark");
@@ -409,6 +411,7 @@ public final class PostgresManager implements PostgresControl {
                 time.nanos());
         delivery.update(now, seen);
         archiveSupply.update(now, seen);
+        slotProof.update(now, seen);
         archiveRequests.update(now, seen);
         promotionArchive.update(now, seen);
         archive.update(now, seen, dataFacts.history(), memory.ordered.cluster());
@@ -678,6 +681,15 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public boolean isInService(Upstream source, Deadline by) throws InterruptedException {
         return LastUpstream.isInService(instance, source, by);
+    }
+
+    @Override
+    public OrderResult checkSlotCopy(Upstream leader, Set<String> names, Deadline by)
+            throws InterruptedException {
+        String obstacle = LogicalSlotCopy.obstacle(instance, leader, names);
+        slots.copyEnded(
+                obstacle == null ? TaskResult.success() : new TaskResult.Failed(obstacle, true));
+        return obstacle == null ? OrderResult.DONE : new OrderResult.Failed(obstacle);
     }
 
     @Override

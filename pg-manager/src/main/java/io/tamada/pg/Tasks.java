@@ -3,7 +3,6 @@ package io.tamada.pg;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Errors;
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
@@ -11,6 +10,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.Delivery;
 import io.tamada.pg.archive.PromotionArchive;
@@ -28,11 +28,9 @@ import io.tamada.pg.server.RoleCallbacks;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.slot.LogicalSlotCopy;
 import io.tamada.pg.slot.SlotProof;
 import io.tamada.pg.slot.SlotWal;
-import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.storage.Intent;
 import io.tamada.pg.task.Promotion;
 import io.tamada.pg.task.ServerStart;
@@ -42,11 +40,13 @@ import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Dispatches the engine's long-running tasks to the components that implement them.
 final class Tasks {
+
+    /// How long a standby may take to reach the consumer of a slot that it copies.
+    private static final Duration CATCH_UP = Duration.ofSeconds(30);
 
     private final ServerRuntimeState memory;
     private final Configuration configuration;
@@ -57,7 +57,7 @@ final class Tasks {
     private final Bootstrap bootstrap;
     private final Cloning cloning;
     private final Rewind rewind;
-    private final LogicalSlotCopy logicalSlots;
+    private final TimeSource time;
     private final SlotProof slotProof;
     private final Delivery delivery;
     private final Job settling;
@@ -72,7 +72,7 @@ final class Tasks {
             Delivery delivery,
             TargetTimeline target,
             PromotionArchive archive) {
-        TimeSource time = background.time();
+        time = background.time();
         settling = background.job("settle-server");
         this.delivery = delivery;
         this.memory = memory;
@@ -84,7 +84,7 @@ final class Tasks {
         bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);
         cloning = new Cloning(memory, callbacks);
         rewind = new Rewind(memory, stop, delivery);
-        logicalSlots = new LogicalSlotCopy();
+
         this.slotProof = slotProof;
     }
 
@@ -290,8 +290,7 @@ final class Tasks {
                             : configuration.restartObstacle(instance);
         }
         if (obstacle != null) {
-            return new TaskResult.Failed(
-                    "restart refused, the server keeps running: " + obstacle, true);
+            return refused(obstacle);
         }
         boolean standby = instance.data.hasRecoverySignal();
         Upstream follow = upstream != null ? upstream : memory.role.upstream();
@@ -351,6 +350,11 @@ final class Tasks {
                         true);
     }
 
+    private static TaskResult refused(String obstacle) {
+        return new TaskResult.Failed(
+                "restart refused, the server keeps running: " + obstacle, true);
+    }
+
     private TaskResult reinitialize(
             PostgresInstance instance,
             Upstream source,
@@ -398,18 +402,16 @@ final class Tasks {
             TaskProgress progress,
             long fence)
             throws InterruptedException {
-        LogicalSlotCopy.Fetched fetched = logicalSlots.fetch(instance, leader, names);
-        if (fetched.problem() != null) {
-            return new TaskResult.Failed(fetched.problem(), true);
+        LogicalSlotCopy copy;
+        try {
+            copy = LogicalSlotCopy.fetch(instance, leader, names);
+        } catch (IOException e) {
+            return new TaskResult.Failed(Errors.text(e), true);
         }
-        ServerAddress address = RecoverySettings.address(leader, instance.settings);
-        Lsn oldest = fetched.oldest();
-        if (address == null || oldest == null) {
-            return TaskResult.success();
-        }
-        try (SlotWal wal = new SlotWal(instance, address, oldest)) {
+        try (SlotWal wal = copy.wal()) {
+            copy.awaitWal(Deadline.after(time, CATCH_UP));
             wal.download();
-            return restartWithSlots(instance, leader, fetched.states(), wal, progress, fence);
+            return restartWithSlots(instance, leader, copy, wal, progress, fence);
         } catch (IOException | SQLException e) {
             return new TaskResult.Failed(
                     "could not copy the WAL required by the slots: " + Errors.text(e), true);
@@ -419,22 +421,27 @@ final class Tasks {
     private TaskResult restartWithSlots(
             PostgresInstance instance,
             Upstream leader,
-            Map<String, byte[]> states,
+            LogicalSlotCopy copy,
             SlotWal wal,
             TaskProgress progress,
             long fence)
             throws InterruptedException {
+        String obstacle = instance.unstartable();
+        obstacle = obstacle != null ? obstacle : configuration.restartObstacle(instance);
+        if (obstacle != null) {
+            return refused(obstacle);
+        }
         Upstream upstream = memory.role.upstream();
         TaskResult stopped =
                 stop.stop(
                         instance,
-                        new ServerStop.How(PostgresTask.Stop.Mode.FAST, false, null, true),
+                        new ServerStop.How(PostgresTask.Stop.Mode.FAST, true, null, true),
                         progress);
         if (!stopped.succeeded()) {
             return stopped;
         }
-        slotProof.copied(states.keySet());
-        String problem = logicalSlots.install(instance, states, wal);
+        slotProof.copied(copy.names());
+        String problem = copy.install(wal);
         ServerStart.Mode mode =
                 new ServerStart.Mode.Standby(
                         upstream != null ? upstream : leader, memory.role.isLeading());

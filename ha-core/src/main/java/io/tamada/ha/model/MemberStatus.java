@@ -84,6 +84,9 @@ public record MemberStatus(
     /// The field name for [#waitsForLease].
     public static final String WAITS_FOR_LEASE = "waits_for_lease";
 
+    /// The field name for [#claimsRestart].
+    public static final String CLAIMS_RESTART = "claims_restart";
+
     /// How [AlarmCode#NOT_ARCHIVED] begins. Earlier releases match this text.
     public static final String NOT_ARCHIVED = "the shutdown checkpoint was not archived";
 
@@ -145,6 +148,11 @@ public record MemberStatus(
     /// Whether the member waits for lease expiry if the leader key disappears early.
     public boolean waitsForLease() {
         return Boolean.TRUE.equals(extra.at(WAITS_FOR_LEASE));
+    }
+
+    /// Whether the standby is about to restart on its own initiative, or has not streamed since.
+    public boolean claimsRestart() {
+        return Boolean.TRUE.equals(extra.at(CLAIMS_RESTART));
     }
 
     /// Whether WAL that the member needs has been removed from its upstream.

@@ -34,6 +34,7 @@ public sealed interface Decision {
                     AskConsent _,
                     AskVotes _,
                     AskUpstream _,
+                    AskSlots _,
                     Compare _,
                     Begin _,
                     Cancel _,
@@ -81,6 +82,13 @@ public sealed interface Decision {
 
     /// Check whether the server that the data directory names still serves this cluster.
     record AskUpstream(Rule rule, Upstream source) implements Decision {}
+
+    /// Check whether logical slots could be copied from the leader.
+    record AskSlots(Rule rule, Upstream leader, Set<String> slots) implements Decision {
+        public AskSlots {
+            slots = Set.copyOf(slots);
+        }
+    }
 
     /// Perform one conditional write or lease operation on the DCS.
     record Coordinate(Rule rule, CoordinationStep step) implements Decision {}

@@ -222,6 +222,7 @@ public enum Rule {
     FENCE_STALE_PRIMARY("demoted self because {me} does not have the lock: the leader is %s"),
     FOLLOW("changing the upstream to %s"),
     FOLLOW_BY_RESTART("restarting to change the upstream to %s"),
+    CHECK_LOGICAL_SLOTS("checking whether logical slots %s can be copied from %s"),
     COPY_LOGICAL_SLOTS("copying logical slots %s from %s, which restarts PostgreSQL"),
     PROVE_LOGICAL_SLOTS(
             "checking that %s retains the catalog rows for the copied logical slots %s"),

@@ -133,6 +133,13 @@ public interface PostgresControl extends AutoCloseable {
         return false;
     }
 
+    /// Checks whether [PostgresTask.CopyLogicalSlots] could succeed, and changes nothing. Returns
+    /// by the deadline.
+    default OrderResult checkSlotCopy(Upstream leader, Set<String> slots, Deadline by)
+            throws InterruptedException {
+        return OrderResult.DONE;
+    }
+
     /// Runs a short operation.
     OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException;
 

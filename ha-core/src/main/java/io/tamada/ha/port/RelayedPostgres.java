@@ -160,4 +160,10 @@ public class RelayedPostgres implements PostgresControl {
     public boolean isInService(Upstream source, Deadline by) throws InterruptedException {
         return server.get().isInService(source, by);
     }
+
+    @Override
+    public OrderResult checkSlotCopy(Upstream leader, Set<String> slots, Deadline by)
+            throws InterruptedException {
+        return server.get().checkSlotCopy(leader, slots, by);
+    }
 }

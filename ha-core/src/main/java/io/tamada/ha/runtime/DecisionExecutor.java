@@ -81,6 +81,10 @@ final class DecisionExecutor {
                     outcome =
                             new Outcome.OfUpstream(
                                     context.postgres().isInService(source, peers(seen)));
+            case Decision.AskSlots(_, Upstream leader, var slots) ->
+                    outcome =
+                            new Outcome.OfOrder(
+                                    context.postgres().checkSlotCopy(leader, slots, peers(seen)));
             case Decision.Coordinate(_, CoordinationStep step) -> outcome = coordinate(step, seen);
             case Decision.Operate(_, var order) -> {
                 observer.postgresChanged();

@@ -127,6 +127,7 @@ final class HaLoop {
                         Decision.AskConsent _,
                         Decision.AskVotes _,
                         Decision.AskUpstream _,
+                        Decision.AskSlots _,
                         Decision.Compare _,
                         Decision.Coordinate _,
                         Decision.Operate _,
@@ -154,6 +155,7 @@ final class HaLoop {
         if (step.decision() instanceof Decision.AskPeers
                 || step.decision() instanceof Decision.AskVotes
                 || step.decision() instanceof Decision.AskUpstream
+                || step.decision() instanceof Decision.AskSlots
                 || step.decision() instanceof Decision.Compare) {
             statusPublisher.beforeWait(seen);
         }

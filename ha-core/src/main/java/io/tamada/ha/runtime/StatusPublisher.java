@@ -407,6 +407,9 @@ final class StatusPublisher {
         if (timeline != null && aboutToRun) {
             own.put(MemberStatus.DATA_TIMELINE, timeline.value());
         }
+        if (memory.requests().restartTurn() != null) {
+            own.put(MemberStatus.CLAIMS_RESTART, true);
+        }
         if (VanishedLease.isPublished(seen)) {
             own.put(MemberStatus.WAITS_FOR_LEASE, true);
             HeldLease lease = leaseActedOn(seen, memory);

@@ -47,7 +47,7 @@ class FollowerRulesTest {
 
     // ---- logical slots
 
-    private static Given logicalSlot() {
+    static Given logicalSlot() {
         return given().config(
                         "slots",
                         Map.of(
@@ -65,8 +65,8 @@ class FollowerRulesTest {
 
     @Test
     void a_logical_slot_that_the_leader_has_is_copied() {
-        Turn turn = logicalSlot().turn();
-        turn.goes(Rule.SYNC_SLOTS, Rule.COPY_LOGICAL_SLOTS)
+        Turn turn = logicalSlot().without("c").turn();
+        turn.goes(Rule.SYNC_SLOTS, Rule.CHECK_LOGICAL_SLOTS, Rule.COPY_LOGICAL_SLOTS)
                 .begins(
                         Rule.COPY_LOGICAL_SLOTS,
                         new PostgresTask.CopyLogicalSlots(upstreamOf("b"), Set.of("cdc")));

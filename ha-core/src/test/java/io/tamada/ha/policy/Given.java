@@ -860,6 +860,8 @@ final class Given {
                 evidence = evidence.withDivergence(source, divergence);
                 yield Outcome.NONE;
             }
+            case Decision.AskSlots _ ->
+                    new Outcome.OfOrder(orders.getOrDefault(decision.rule(), OrderResult.DONE));
             case Decision.AskUpstream _ -> new Outcome.OfUpstream(upstreamInService);
             case Decision.Operate(Rule rule, var order) -> {
                 OrderResult result = orders.getOrDefault(rule, OrderResult.DONE);

@@ -63,6 +63,27 @@ class LostSlotsRulesTest {
     }
 
     @Test
+    void a_slot_that_was_synchronized_before_the_promotion_is_published() {
+        SlotFacts synced =
+                new SlotFacts(
+                        true,
+                        false,
+                        Lsn.of(600),
+                        "shop",
+                        "pgoutput",
+                        false,
+                        true,
+                        true,
+                        false,
+                        false);
+        Given primary = leader(published(cluster(false), 500), Map.of("feed", synced));
+
+        primary.turn();
+
+        assertThat(primary.view.status().slots()).containsEntry("feed", Lsn.of(600));
+    }
+
+    @Test
     void a_slot_that_never_existed_is_created() {
         assertThat(plan(leader(cluster(false), Map.of()).turn()).wanted()).containsKey("feed");
     }
@@ -111,7 +132,7 @@ class LostSlotsRulesTest {
 
     @Test
     void an_attempt_that_copied_nothing_is_repeated_in_the_next_cycle() {
-        Given standby = published(cluster(false), 500);
+        Given standby = published(cluster(false), 500).without("c");
         for (int attempt = 0; attempt < 4; attempt++) {
             standby.turn().ends(Rule.COPY_LOGICAL_SLOTS);
             standby.turn().never(Rule.COPY_LOGICAL_SLOTS);
@@ -121,7 +142,7 @@ class LostSlotsRulesTest {
 
     @Test
     void repeated_restarts_for_one_slot_slow_down() {
-        Given standby = published(cluster(false), 500);
+        Given standby = published(cluster(false), 500).without("c");
         standby.remember(
                 m -> m.slotCopy = new SlotCopy(Set.of("feed"), standby.now, Instant.EPOCH, 2));
 

@@ -114,7 +114,8 @@ final class Remembered {
                         scheduledRestart,
                         syncDutyReleasedAtNanos,
                         from.requests().abandonedStop(),
-                        from.requests().pending()),
+                        from.requests().pending(),
+                        from.requests().restartTurn()),
                 new ClusterState(
                         lastHealthy,
                         dcs,

@@ -190,7 +190,9 @@ public final class ReplicationSlots {
         private void dropIfWrong(String name, SlotFacts slot) {
             SlotPlan.Wanted wanted = plan.wanted().get(name);
 
-            boolean leftover = plan.cleanXmin() && slot.isLeftover(standby);
+            // A declared slot that the leader lacks may be the only copy.
+            boolean onlyCopy = wanted != null && !canAppear(wanted);
+            boolean leftover = plan.cleanXmin() && slot.isLeftover(standby) && !onlyCopy;
             if (isIgnored(name, slot) || (slot.failover() && !leftover)) {
                 return;
             }

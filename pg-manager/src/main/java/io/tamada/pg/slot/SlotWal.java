@@ -44,7 +44,7 @@ public final class SlotWal implements AutoCloseable {
     private final Lsn from;
     private final Path directory;
 
-    public SlotWal(PostgresInstance instance, ServerAddress source, Lsn from) {
+    SlotWal(PostgresInstance instance, ServerAddress source, Lsn from) {
         this.instance = instance;
         this.source = source;
         this.from = from;
@@ -56,17 +56,28 @@ public final class SlotWal implements AutoCloseable {
         try (RemoteSession connection =
                 RemoteLogin.open(
                         instance, SourceCheck.target(instance, source).withTimeout(READ_TIMEOUT))) {
-            Map<String, WalSegment> missing = missing(connection);
-            long bytes = missing.values().stream().mapToLong(WalSegment::size).sum();
-            if (bytes > directory.toFile().getUsableSpace() / 2) {
-                throw new IOException(
-                        "the required %d MB exceed half of the free space in %s"
-                                .formatted(bytes >> 20, directory));
-            }
-            for (Map.Entry<String, WalSegment> file : missing.entrySet()) {
+            for (Map.Entry<String, WalSegment> file : fitting(missing(connection)).entrySet()) {
                 download(connection, file.getKey(), file.getValue().size());
             }
         }
+    }
+
+    /// Fails if the missing segments would not fit.
+    void checkSpace() throws IOException, SQLException, InterruptedException {
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, SourceCheck.target(instance, source))) {
+            var _ = fitting(missing(connection));
+        }
+    }
+
+    private Map<String, WalSegment> fitting(Map<String, WalSegment> missing) throws IOException {
+        long bytes = missing.values().stream().mapToLong(WalSegment::size).sum();
+        if (bytes > directory.toFile().getUsableSpace() / 2) {
+            throw new IOException(
+                    "the required %d MB of WAL exceed half of the free space in %s"
+                            .formatted(bytes >> 20, directory));
+        }
+        return missing;
     }
 
     /// The standby has, or will receive, all WAL from its last restartpoint on.

@@ -286,7 +286,9 @@ CASE WHEN (SELECT lower(wait_event) FROM pg_stat_get_activity(w.pid) WHERE w.pid
         FROM pg_replication_slots WHERE NOT temporary\
         """
                 .formatted(
-                        version >= 170_000 ? "failover" : "false",
+                        version >= 170_000
+                                ? "failover AND (synced OR NOT pg_is_in_recovery() OR current_setting('sync_replication_slots')::bool)"
+                                : "false",
                         version >= 170_000 ? "synced" : "false",
                         version >= 130_000 ? "coalesce(wal_status = 'lost', false)" : "false");
     }

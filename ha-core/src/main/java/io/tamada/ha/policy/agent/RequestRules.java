@@ -39,7 +39,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
             }
         }
         Decision planned = scheduledRestart();
-        if (planned == null) {
+        if (planned == null && !RestartTurn.isPending(d)) {
             // No stop is pending any more, so this standby may be synchronous again.
             RequestState.releasesSyncDuty(d, false);
         }

@@ -16,25 +16,32 @@ import org.jspecify.annotations.Nullable;
 ///   order to stop
 /// @param abandonedStop why the stop for a switchover was aborted, until that request is cleared
 /// @param pending the switchover or failover request in the DCS
+/// @param restartTurn this member's claim to a restart that no operator has requested
 public record RequestState(
         @Nullable ScheduledRestart scheduledRestart,
         @Nullable Long syncDutyReleasedAtNanos,
         @Nullable String abandonedStop,
-        @Nullable Pending pending) {
+        @Nullable Pending pending,
+        @Nullable RestartTurn restartTurn) {
 
-    public static final RequestState NONE = new RequestState(null, null, null, null);
+    public static final RequestState NONE = new RequestState(null, null, null, null, null);
 
     /// @param sinceNanos when this member first saw it
     public record Pending(Revision request, long sinceNanos) {}
 
     public static void update(DecisionContext d, ClusterView view) {
+        RestartTurn.update(d);
         RequestState s = d.memory.requests;
         Revision request = view.failover() == null ? null : view.failover().revision();
         if (s.pending == null || !s.pending.request.equals(request)) {
             Pending now = request == null ? null : new Pending(request, d.seen.now());
             d.memory.requests =
                     new RequestState(
-                            s.scheduledRestart, s.syncDutyReleasedAtNanos, s.abandonedStop, now);
+                            s.scheduledRestart,
+                            s.syncDutyReleasedAtNanos,
+                            s.abandonedStop,
+                            now,
+                            s.restartTurn);
         }
     }
 
@@ -49,19 +56,42 @@ public record RequestState(
     static void schedule(DecisionContext d, @Nullable ScheduledRestart restart) {
         RequestState s = d.memory.requests;
         d.memory.requests =
-                new RequestState(restart, s.syncDutyReleasedAtNanos, s.abandonedStop, s.pending);
+                new RequestState(
+                        restart,
+                        s.syncDutyReleasedAtNanos,
+                        s.abandonedStop,
+                        s.pending,
+                        s.restartTurn);
     }
 
     public static void releasesSyncDuty(DecisionContext d, boolean releases) {
         RequestState s = d.memory.requests;
         Long since = d.since(s.syncDutyReleasedAtNanos, releases);
-        d.memory.requests = new RequestState(s.scheduledRestart, since, s.abandonedStop, s.pending);
+        d.memory.requests =
+                new RequestState(
+                        s.scheduledRestart, since, s.abandonedStop, s.pending, s.restartTurn);
+    }
+
+    static void claims(DecisionContext d, @Nullable RestartTurn turn) {
+        RequestState s = d.memory.requests;
+        d.memory.requests =
+                new RequestState(
+                        s.scheduledRestart,
+                        s.syncDutyReleasedAtNanos,
+                        s.abandonedStop,
+                        s.pending,
+                        turn);
     }
 
     public static void stopAbandoned(DecisionContext d, @Nullable String why) {
         RequestState s = d.memory.requests;
         d.memory.requests =
-                new RequestState(s.scheduledRestart, s.syncDutyReleasedAtNanos, why, s.pending);
+                new RequestState(
+                        s.scheduledRestart,
+                        s.syncDutyReleasedAtNanos,
+                        why,
+                        s.pending,
+                        s.restartTurn);
     }
 
     public static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {

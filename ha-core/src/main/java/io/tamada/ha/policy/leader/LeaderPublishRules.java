@@ -170,7 +170,9 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         Map<String, Lsn> slots = new TreeMap<>();
         server.slots()
                 .forEach((name, facts) -> {
-                    if (facts.position() != null && !facts.synced()) {
+                    // A slot is still called synchronized after a promotion has made it the
+                    // original.
+                    if (facts.position() != null && !(facts.synced() && d.standbyCluster())) {
                         slots.put(name, facts.position());
                     }
                 });

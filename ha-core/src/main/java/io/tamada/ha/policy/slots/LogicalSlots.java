@@ -7,11 +7,15 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.agent.RestartTurn;
 import io.tamada.ha.policy.standby.StandbyState;
 import io.tamada.ha.policy.standby.Upstreams;
+import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
@@ -44,14 +48,38 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         }
         SlotCopy attempt = attempt(missing, standby.server().postmasterStart());
         SlotCopy last = d.memory.standby.slotCopy();
-        if (last != null && !d.hasElapsed(last.atNanos(), pause(attempt))) {
+        boolean claimed = RestartTurn.isPending(d);
+        if (!claimed && last != null && !d.hasElapsed(last.atNanos(), pause(attempt))) {
             return d.pass(
                     "logical slots %s are missing; the next attempt to copy them is not due yet"
                             .formatted(missing));
         }
-        StandbyState.copiesSlots(d, attempt);
-        var copy = new PostgresTask.CopyLogicalSlots(Upstreams.ofMember(leader), missing);
-        return d.begin(Rule.COPY_LOGICAL_SLOTS, copy, missing, leader.name());
+        Upstream source = Upstreams.ofMember(leader);
+        // A copy that would fail must not cost this member its synchronous duty.
+        if (!claimed) {
+            if (!(d.outcome(Rule.CHECK_LOGICAL_SLOTS)
+                    instanceof Outcome.OfOrder(OrderResult result))) {
+                return d.said(
+                        new Decision.AskSlots(Rule.CHECK_LOGICAL_SLOTS, source, missing),
+                        missing,
+                        leader.name());
+            }
+            if (result instanceof OrderResult.Failed(String problem)) {
+                StandbyState.copiesSlots(d, attempt);
+                return d.pass("logical slots %s cannot be copied: %s".formatted(missing, problem));
+            }
+        }
+        return RestartTurn.take(
+                d,
+                view,
+                () -> {
+                    StandbyState.copiesSlots(d, attempt);
+                    return d.begin(
+                            Rule.COPY_LOGICAL_SLOTS,
+                            new PostgresTask.CopyLogicalSlots(source, missing),
+                            missing,
+                            leader.name());
+                });
     }
 
     private SlotCopy attempt(Set<String> missing, Instant postmasterStart) {

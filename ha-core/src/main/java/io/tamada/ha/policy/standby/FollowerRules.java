@@ -10,6 +10,7 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.agent.CommonRules;
+import io.tamada.ha.policy.agent.RestartTurn;
 import io.tamada.ha.policy.agent.WaitState;
 import io.tamada.ha.policy.election.ElectionState;
 import io.tamada.ha.policy.election.LeaderProbe;
@@ -24,6 +25,7 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for when another member is the leader: accept no writes, follow the correct upstream and
@@ -185,16 +187,31 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         }
         if (tried instanceof Outcome.OfOrder(OrderResult.NeedsRestart(String why))) {
             d.because("a reload is not sufficient: " + why);
-            return d.begin(
-                    Rule.FOLLOW_BY_RESTART,
-                    new PostgresTask.Restart(wanted, d.startTimeout()),
-                    name);
+            Supplier<Decision> restart =
+                    () ->
+                            d.begin(
+                                    Rule.FOLLOW_BY_RESTART,
+                                    new PostgresTask.Restart(wanted, d.startTimeout()),
+                                    name);
+            return !wanted.isNone() && streamsFromPrimary(d)
+                    ? RestartTurn.take(d, d.storedView(), restart)
+                    : restart.get();
         }
         String problem = d.failure(Rule.FOLLOW);
         if (problem != null) {
             d.because("changing the upstream to " + name + " failed: " + problem);
         }
         return null;
+    }
+
+    /// Whether commits may depend on this standby now. After a failover none does.
+    private static boolean streamsFromPrimary(DecisionContext d) {
+        MemberStatus leader = d.storedView().leaderMember();
+        return leader != null
+                && leader.isPrimary()
+                && d.seen.postgres() instanceof LocalPostgres.Standby standby
+                && standby.isStreaming()
+                && Upstreams.ofMember(leader).equals(standby.upstream());
     }
 
     /// The routine work of a standby in every HA cycle, if no other rule applies.
@@ -245,6 +262,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         return standby.isStreaming()
                 && promoted
                 && !CopiedData.isBehind(d.seen)
+                && d.memory.requests.restartTurn() == null
                 && !isOnNewerTimeline(leading, standby);
     }
 

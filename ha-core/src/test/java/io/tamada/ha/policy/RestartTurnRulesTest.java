@@ -1,0 +1,105 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.FollowerRulesTest.logicalSlot;
+import static io.tamada.ha.policy.Given.given;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.port.OrderResult;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// A standby wants to restart on its own initiative, beside other standbys.
+class RestartTurnRulesTest {
+
+    private static Given claiming(Given given, String member) {
+        return given.member(
+                member, m -> m.extra(ConfigDocument.of(Map.of(MemberStatus.CLAIMS_RESTART, true))));
+    }
+
+    /// This member has published its claim.
+    private static Given claimed(Given given) {
+        Turn first = given.turn().ends(Rule.FOLLOWS);
+        assertThat(first.memory().requests().restartTurn()).isNotNull();
+        return claiming(first.after(), "a");
+    }
+
+    @Test
+    void it_restarts_when_it_reads_its_own_claim_and_no_other() {
+        claimed(logicalSlot()).turn().ends(Rule.COPY_LOGICAL_SLOTS);
+    }
+
+    @Test
+    void it_claims_nothing_while_another_standby_does() {
+        Turn turn = claiming(logicalSlot(), "c").turn().because("c restarts first");
+
+        assertThat(turn.memory().requests().restartTurn()).isNull();
+    }
+
+    @Test
+    void of_two_claims_that_of_the_later_name_is_withdrawn() {
+        Turn earlier = claiming(claimed(logicalSlot()), "c").turn().ends(Rule.FOLLOWS);
+        Turn later = claiming(claimed(logicalSlot()), "0").turn().ends(Rule.FOLLOWS);
+
+        assertThat(earlier.memory().requests().restartTurn()).isNotNull();
+        assertThat(later.memory().requests().restartTurn()).isNull();
+    }
+
+    @Test
+    void a_synchronous_standby_first_leaves_the_synchronous_set() {
+        Turn waits =
+                claimed(logicalSlot().config("synchronous_mode", true).sync("b", "a", 0))
+                        .turn()
+                        .ends(Rule.GIVES_BACK_SYNC_DUTY);
+
+        waits.after().sync("b", "c", 0).turn().ends(Rule.COPY_LOGICAL_SLOTS);
+    }
+
+    @Test
+    void a_leader_that_keeps_it_in_the_set_delays_the_restart_only_for_a_while() {
+        Given waiting = claimed(logicalSlot().config("synchronous_mode", true).sync("b", "a", 0));
+        for (int second = 0; second < 20; second++) {
+            waiting =
+                    waiting.turn()
+                            .ends(Rule.GIVES_BACK_SYNC_DUTY)
+                            .after()
+                            .later(Duration.ofSeconds(1));
+        }
+
+        waiting.turn().ends(Rule.COPY_LOGICAL_SLOTS);
+    }
+
+    @Test
+    void a_copy_that_would_fail_takes_no_turn() {
+        Turn turn =
+                logicalSlot()
+                        .orderEnds(Rule.CHECK_LOGICAL_SLOTS, new OrderResult.Failed("denied"))
+                        .turn()
+                        .because("denied");
+
+        assertThat(turn.memory().requests().restartTurn()).isNull();
+        turn.after().turn().never(Rule.CHECK_LOGICAL_SLOTS);
+    }
+
+    @Test
+    void a_claim_that_is_no_longer_needed_ends() {
+        Turn turn =
+                claimed(logicalSlot())
+                        .config("slots", Map.of())
+                        .later(Duration.ofSeconds(6))
+                        .turn();
+
+        assertThat(turn.memory().requests().restartTurn()).isNull();
+    }
+
+    @Test
+    void a_standby_that_leaves_a_running_primary_takes_its_turn_too() {
+        Given moves =
+                given().tag("replicatefrom", "c")
+                        .orderEnds(Rule.FOLLOW, new OrderResult.NeedsRestart("old version"));
+
+        claimed(moves).turn().ends(Rule.FOLLOW_BY_RESTART);
+    }
+}

@@ -1,0 +1,14 @@
+package io.tamada.pg;
+
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/// The same on the oldest version whose slots are copied.
+@Tag("full")
+class SlotSnapshot11Test extends SlotSnapshotTest {
+
+    @Override
+    Map<String, ?> version() {
+        return UnpackedServer.settings("11");
+    }
+}
