@@ -18,7 +18,7 @@ public final class UnpackedServer {
     private UnpackedServer() {}
 
     /// The settings that make a member use it; without it the test is skipped, saying so.
-    static Map<String, ?> settings(String major) {
+    public static Map<String, ?> settings(String major) {
         return Map.of(
                 "bin_dir",
                 programs("postgresql-" + major, "usr/lib/postgresql/" + major + "/bin").toString());

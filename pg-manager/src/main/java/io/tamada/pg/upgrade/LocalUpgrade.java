@@ -423,8 +423,11 @@ public final class LocalUpgrade {
             try (FileChannel file = catalogs.create(next.resolve(Catalogs.FILE))) {
                 download(primary, Channels.newOutputStream(file));
             }
-            // After a failover the segment may have another timeline.
             String segment = catalogs.unpack();
+            PageFormat.requireSame(
+                    new Installation(Path.of(work.from().binDir())).control(root),
+                    new Installation(Path.of(work.to().binDir())).control(next));
+            // After a failover the segment may have another timeline.
             if (primary.one(
                             "SELECT 1 FROM pg_ls_dir('pg_wal', false, false) AS f WHERE substr(f, 9) = substr("
                                     + Sql.literal(segment)

@@ -23,6 +23,11 @@ final class PgUpgrade {
     private static final int JOBS_MAX = 8;
     private static final int LINES_MAX = 12;
 
+    /// `pg_upgrade` does not stop the background workers of extensions. It reads the next
+    /// transaction ID before it starts the old server, so what they write would corrupt the new
+    /// data.
+    private static final String NO_WORKERS = "-c max_worker_processes=0";
+
     private final PostgresInstance instance;
     private final Path oldBinDir;
     private final Installation programs;
@@ -97,7 +102,9 @@ final class PgUpgrade {
                                     + " -c hba_file="
                                     + hba
                                     + noArchiver
-                                    + " -c max_logical_replication_workers=0"));
+                                    + " -c max_logical_replication_workers=0 "
+                                    + NO_WORKERS,
+                            "--new-options=" + NO_WORKERS));
         } finally {
             Trees.delete(directory);
         }

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -339,7 +340,9 @@ final class UpgradeCheck {
         try (RemoteSession primary = RemoteLogin.open(instance, source(instance, leaderUrl))) {
             primary.rows(
                     "SELECT pg_read_binary_file('PG_VERSION', 0, 1, true), pg_ls_dir('pg_tblspc', false, false)");
-            return "";
+            return Objects.equals(primary.one(PageFormat.QUERY), Sql.one(server, PageFormat.QUERY))
+                    ? ""
+                    : "its data checksums or its page format differ from the primary's";
         } catch (SQLException e) {
             return "postgresql.authentication.rewind cannot read the primary's files: "
                     + Sql.problem(e);
