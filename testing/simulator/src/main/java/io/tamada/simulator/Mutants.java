@@ -139,6 +139,7 @@ public final class Mutants {
         all.addAll(WaitingMutants.all());
         all.addAll(RelaxedMutants.all());
         all.addAll(ReplicationMutants.all());
+        all.addAll(ArchiveMutants.all());
         return List.copyOf(all);
     }
 

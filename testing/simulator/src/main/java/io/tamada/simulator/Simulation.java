@@ -7,6 +7,7 @@ import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.fault.FaultPlan;
 import io.tamada.simulator.fault.Operators;
 import io.tamada.simulator.invariant.Judgement;
+import io.tamada.simulator.world.Archive;
 import io.tamada.simulator.world.Clients;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresServer;
@@ -39,6 +40,13 @@ public final class Simulation {
 
     /// Two clusters in ten have major upgrades among their episodes.
     private static final Set<Long> UPGRADED = Set.of(4L, 8L);
+
+    /// Three clusters in ten read an archive.
+    private static final Set<Long> ARCHIVED = Set.of(3L, 7L, 9L);
+
+    /// How long the holder of the lease may take to accept writes while the archive is silent. One
+    /// request takes twice as long.
+    private static final long PROMOTION_SECONDS = 30;
 
     /// A strong reference, so that the logger stays disabled. The trace shows the engines'
     /// decisions.
@@ -82,6 +90,9 @@ public final class Simulation {
         this.faults = new FaultInjector(world, agents, operators);
         this.clients = new Clients(world, PAUSE);
         setup.members().forEach(world::addMachine);
+        if (ARCHIVED.contains(seed % STANDBY_ONE_IN)) {
+            world.useArchive(random.nextLong(3 * SECOND / 2), random.nextBoolean());
+        }
         Invariants.watch(world, judgement, faults, setup);
         this.liveness = new Liveness(world, clients, judgement, operators, setup);
         this.epilogue = new Epilogue(world, judgement, faults, clients, PAUSE, setup);
@@ -164,6 +175,9 @@ public final class Simulation {
                     && members().size() == setup.members().size()
                     && scheduler.random().nextInt(5) > 0) {
                 upgradeCluster();
+            } else if (world.archive() instanceof Archive archive
+                    && scheduler.random().nextInt(4) == 0) {
+                loseSite(archive);
             } else if (leader != null && !standby.isOn() && scheduler.random().nextInt(3) == 0) {
                 transition(leader);
             } else {
@@ -223,9 +237,44 @@ public final class Simulation {
                 RECOVERY_SECONDS,
                 () -> primary.postgres().phase() == PostgresServer.Phase.STANDBY)) {
             standby.handOver(primary);
+            pass(3L * setup.ttlSeconds());
+            standby.checkWalIsKept(primary);
+            operators.acceptLossOfSite();
         } else {
             judgement.violated("ClusterChangesRole", "not demoted: " + liveness.whatIsMissing());
         }
+    }
+
+    /// The leader is lost together with the archive, or in a power cut from which only the standbys
+    /// return.
+    private void loseSite(Archive archive) {
+        Machine leader = settle() ? liveness.leader() : null;
+        if (leader == null) {
+            return;
+        }
+        long starts = 3L * setup.ttlSeconds() + RECOVERY_SECONDS;
+        boolean powerCut = scheduler.random().nextBoolean();
+        archive.silence(!powerCut);
+        for (String member : members()) {
+            boolean stays = member.equals(leader.name());
+            if (stays || powerCut) {
+                faults.schedule(
+                        List.of(
+                                new FaultPlan.Entry(
+                                        0,
+                                        (stays ? starts + PROMOTION_SECONDS : 5) * SECOND,
+                                        new Fault.PowerOff(member))));
+            }
+        }
+        BooleanSupplier elected =
+                () -> liveness.leaseHolder() instanceof Machine next && !next.equals(leader);
+        if (until(starts, elected) && !until(PROMOTION_SECONDS, liveness::hasLeader)) {
+            judgement.violated("PromotionIgnoresArchive", liveness.whatIsMissing());
+        }
+        archive.silence(false);
+        // Faults do not nest, so this ends the loss of the leader's host.
+        faults.schedule(List.of(new FaultPlan.Entry(0, 0, new Fault.PowerOff(leader.name()))));
+        pass(1);
     }
 
     /// The source is shut down first, so the promoted cluster must have all of its WAL.

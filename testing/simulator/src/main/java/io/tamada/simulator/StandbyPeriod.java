@@ -4,6 +4,7 @@ import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.fault.FaultPlan;
 import io.tamada.simulator.invariant.Judgement;
+import io.tamada.simulator.world.Branch;
 import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.SourceCluster;
@@ -24,6 +25,8 @@ final class StandbyPeriod {
 
     private final FaultInjector faults;
     private final ClusterSetup setup;
+    private @Nullable Branch lastBranch;
+    private long lastPosition;
 
     StandbyPeriod(World world, Judgement judgement, FaultInjector faults, ClusterSetup setup) {
         this.world = world;
@@ -41,9 +44,26 @@ final class StandbyPeriod {
     /// Promotes the source, once the former primary runs as a standby. After a site failure the
     /// source lacks its last commits.
     void handOver(Machine formerPrimary) {
-        world.source()
-                .takeOverFrom(Objects.requireNonNull(formerPrimary.postgres().disk()), lostBytes());
+        DataDirectory last = Objects.requireNonNull(formerPrimary.postgres().disk());
+        lastBranch = last.branch();
+        lastPosition = last.position();
+        world.source().takeOverFrom(last, lostBytes());
         judgement.sourceTakesOver(sourceData());
+    }
+
+    /// Invariant 8 between sites: only an operator gives up the WAL from before a demotion.
+    void checkWalIsKept(Machine formerPrimary) {
+        DataDirectory data = formerPrimary.postgres().disk();
+        if (data == null
+                || !data.branch()
+                        .contains(
+                                data.position(),
+                                Objects.requireNonNull(lastBranch),
+                                lastPosition)) {
+            judgement.violated(
+                    "SwitchoverLosesNothing",
+                    formerPrimary.name() + " has discarded WAL that the other site lacks");
+        }
     }
 
     /// Adds faults of the source to an episode of this length.

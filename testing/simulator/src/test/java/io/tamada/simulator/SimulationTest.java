@@ -92,7 +92,10 @@ class SimulationTest {
                 "guard-never-armed",
                 "never-follows",
                 "promotes-at-leisure",
-                "divergence-unseen"
+                "divergence-unseen",
+                "archive-replaces-own-wal",
+                "archive-hides-end-of-replay",
+                "promotion-waits-for-archive"
             })
     @Tag("slow")
     void grossMutantsAreCaughtAtOnce(String name) {

@@ -17,6 +17,7 @@ import io.tamada.simulator.world.SourceCluster;
 import io.tamada.simulator.world.World;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -128,6 +129,11 @@ public final class Operators {
         Map<String, @Nullable Object> change = new HashMap<>();
         change.put("standby_cluster", on ? SourceCluster.SETTING : null);
         patch(change);
+    }
+
+    /// Lets the members of a demoted cluster be rewound.
+    public void acceptLossOfSite() {
+        patch(Map.of("standby_cluster", Collections.singletonMap("handover_from", null)));
     }
 
     public void configure(String setting, Object value) {

@@ -11,6 +11,7 @@ import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresControl;
@@ -68,6 +69,16 @@ public final class PostgresPort implements PostgresControl {
     /// Leaves that step out, for a mutant.
     public void leaveResentSegments() {
         completesSegments = false;
+    }
+
+    /// Leaves a safeguard out, for a mutant.
+    public void leaveOut(RestoreCommand.Safeguard safeguard) {
+        server.restoreCommand().leaveOut(safeguard);
+    }
+
+    @Override
+    public void expectArchiveNeed(ArchiveNeed need) {
+        server.restoreCommand().expect(need);
     }
 
     void stopIsAsked(boolean asked) {
@@ -208,7 +219,7 @@ public final class PostgresPort implements PostgresControl {
                     case BOOTSTRAP -> DataFacts.Interrupted.BOOTSTRAP;
                     case null, default -> DataFacts.Interrupted.NOTHING;
                 },
-                false,
+                world.archive() != null,
                 data == null ? Lineage.UNKNOWN : Looks.lineage(data.branch),
                 data == null ? 0 : data.newestTimeline);
     }

@@ -66,6 +66,7 @@ public final class PostgresServer {
     private Reply<Boolean> change;
     private long slowNanos;
     private final Replay replay;
+    private final RestoreCommand restoreCommand;
 
     /// The highest position that standbys have confirmed in this run. No commit up to it waits.
     private long releasedUpTo;
@@ -74,6 +75,7 @@ public final class PostgresServer {
         this.world = world;
         this.machine = machine;
         this.replay = new Replay(world, this);
+        this.restoreCommand = new RestoreCommand(world, this);
         this.change = new Reply<>(world.scheduler());
     }
 
@@ -153,6 +155,10 @@ public final class PostgresServer {
 
     Replay replay() {
         return replay;
+    }
+
+    RestoreCommand restoreCommand() {
+        return restoreCommand;
     }
 
     Instant startedAt() {
@@ -240,7 +246,7 @@ public final class PostgresServer {
     }
 
     /// Runs an action after a delay if the same postmaster is still running.
-    private void later(long delayNanos, Runnable action) {
+    void later(long delayNanos, Runnable action) {
         long mine = incarnation;
         machine.in(
                 delayNanos,
@@ -344,6 +350,7 @@ public final class PostgresServer {
         DataDirectory d = data;
         machine.oracle().starting(this, d);
         starts++;
+        restoreCommand.reset();
         d.overridingNames = null;
         stoppedToHandOver = false;
         incarnation++;
@@ -403,6 +410,9 @@ public final class PostgresServer {
 
     void followFrom(Upstream upstream) {
         data().upstream = upstream;
+        if (!upstream.isNone()) {
+            restoreCommand.cancel();
+        }
         Replication old = source;
         if (old != null && !old.upstream.equals(upstream) && replay.hasCaughtUp()) {
             old.closeAtStandby();
@@ -460,6 +470,9 @@ public final class PostgresServer {
         }
         if (phase == Phase.STANDBY && source == null && machine.isRunning() && !hung) {
             connect();
+            if (source == null && replay.hasCaughtUp()) {
+                restoreCommand.ask(this::connect);
+            }
         }
         if (machine.isInService() || !machine.name().equals(SourceCluster.ADDRESS)) {
             world.scheduler().in(world.streaming().retryNanos(), this::tick);
@@ -468,7 +481,10 @@ public final class PostgresServer {
 
     private void connect() {
         PostgresServer from =
-                source != null || streamRefused || !replay.hasCaughtUp()
+                source != null
+                                || streamRefused
+                                || !replay.hasCaughtUp()
+                                || restoreCommand.isRunning()
                         ? null
                         : world.server(data().upstream);
         if (from == null
@@ -504,7 +520,7 @@ public final class PostgresServer {
         }
         Replication r = new Replication(world, from, this);
         source = r;
-
+        restoreCommand.streams();
         from.followers.removeIf(old -> old.standby == this);
         from.followers.add(r);
         world.note(
@@ -672,7 +688,10 @@ public final class PostgresServer {
         }
         source = null;
         enter(Phase.PROMOTING);
-        later(slowed(50 * MILLIS, 800 * MILLIS), Obstruction.PROMOTION_HANGS, this::endRecovery);
+        later(
+                slowed(50 * MILLIS, 800 * MILLIS),
+                Obstruction.PROMOTION_HANGS,
+                () -> restoreCommand.beforePromotion(this::endRecovery));
     }
 
     /// A promotion replays all WAL, and then reads the last record again.

@@ -23,6 +23,7 @@ public final class World {
     private Streaming streaming;
     private boolean localCommits;
     private boolean rewindsFail = true;
+    private @Nullable Archive archive;
     private final StoreServer store;
     private final LateWrites lateWrites = new LateWrites();
     private final Map<String, Machine> machines = new TreeMap<>();
@@ -156,6 +157,18 @@ public final class World {
     /// Replaces what the seed has chosen.
     public void useStreaming(Streaming value) {
         streaming = value;
+    }
+
+    /// Gives every standby a `restore_command`.
+    ///
+    /// @param returnsUnfinished whether it also returns the segment that is still being written
+    public void useArchive(long latencyNanos, boolean returnsUnfinished) {
+        archive = new Archive(this, latencyNanos, returnsUnfinished);
+    }
+
+    /// Returns null if the standbys read no archive.
+    public @Nullable Archive archive() {
+        return archive;
     }
 
     /// Keeps `pg_rewind` from failing at random. That is a fault of its own, and needs an operator.
