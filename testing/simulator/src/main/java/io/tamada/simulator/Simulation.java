@@ -165,6 +165,7 @@ public final class Simulation {
         boolean demotes = seed % STANDBY_ONE_IN == STANDBY_ONE_IN / 2;
         while (scheduler.nowNanos() < lengthNanos || standby.isOn()) {
             Machine leader = liveness.leader();
+            Archive archive = world.archive();
             if (standby.isOn() && scheduler.nowNanos() > lengthNanos / 4 * 3) {
                 promoteCluster();
             } else if (demotes && scheduler.nowNanos() > lengthNanos / 4) {
@@ -175,8 +176,7 @@ public final class Simulation {
                     && members().size() == setup.members().size()
                     && scheduler.random().nextInt(5) > 0) {
                 upgradeCluster();
-            } else if (world.archive() instanceof Archive archive
-                    && scheduler.random().nextInt(4) == 0) {
+            } else if (archive != null && scheduler.random().nextInt(4) == 0) {
                 loseSite(archive);
             } else if (leader != null && !standby.isOn() && scheduler.random().nextInt(3) == 0) {
                 transition(leader);
@@ -267,7 +267,10 @@ public final class Simulation {
             }
         }
         BooleanSupplier elected =
-                () -> liveness.leaseHolder() instanceof Machine next && !next.equals(leader);
+                () -> {
+                    Machine next = liveness.leaseHolder();
+                    return next != null && !next.equals(leader);
+                };
         if (until(starts, elected) && !until(PROMOTION_SECONDS, liveness::hasLeader)) {
             judgement.violated("PromotionIgnoresArchive", liveness.whatIsMissing());
         }
