@@ -5,14 +5,16 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.policy.Rule;
 import io.tamada.simulator.world.AgentProcess;
+import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.Obstruction;
 import io.tamada.simulator.world.PostgresServer;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Invariant 10: a member that neither runs as the primary nor streams runs a task or raises an
-/// alarm. A postmaster that hangs or never finishes its shutdown is terminated.
+/// Invariant 10: a member that neither runs as the primary nor streams runs a task, gets WAL from
+/// the archive, or raises an alarm. A postmaster that hangs or never finishes its shutdown is
+/// terminated.
 public final class WaitsEnd extends Watching {
 
     private static final long SECOND = 1_000_000_000L;
@@ -25,7 +27,7 @@ public final class WaitsEnd extends Watching {
     private final Map<Machine, Watch> watches = new HashMap<>();
 
     /// Since when this agent has waited without an alarm, and since when its server has been stuck.
-    private record Watch(AgentProcess agent, long silentSince, long stuckSince) {}
+    private record Watch(AgentProcess agent, long position, long silentSince, long stuckSince) {}
 
     public WaitsEnd(Judgement judgement) {
         super(judgement);
@@ -49,14 +51,19 @@ public final class WaitsEnd extends Watching {
         }
         HaStatus status = node.status();
         long now = world().scheduler().nowNanos();
+        DataDirectory data = machine.postgres().disk();
+        long position = data == null ? 0 : data.position();
         Watch last =
                 before != null && before.agent().equals(agent)
                         ? before
-                        : new Watch(agent, now, now);
+                        : new Watch(agent, position, now, now);
         Watch watch =
                 new Watch(
                         agent,
-                        waitsSilently(status) ? last.silentSince() : now,
+                        position,
+                        waitsSilently(status) && position <= last.position()
+                                ? last.silentSince()
+                                : now,
                         isStuck(machine.postgres(), status) ? last.stuckSince() : now);
         if (now - watch.silentSince() > SILENCE_MAX) {
             violated(machine.name() + " waits without an alarm: " + status.decision());
