@@ -78,6 +78,9 @@ public final class Mutants {
                             "queries-hold-replay",
                             "queries end with the other faults; SweepTest catches it"),
                     Map.entry(
+                            "archive-hides-end-of-replay",
+                            "it needs a power cut from which only the standbys return; SlowArchiveTest catches it"),
+                    Map.entry(
                             "resent-segment-is-left",
                             "it needs a loss just after a promotion; SweepTest catches it"),
                     Map.entry(

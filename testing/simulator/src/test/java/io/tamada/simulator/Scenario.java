@@ -148,6 +148,10 @@ final class Scenario {
         happensFor(Duration.ZERO, all);
     }
 
+    void useArchive(Duration latency) {
+        world.useArchive(latency.toNanos(), false);
+    }
+
     void writeEvery(Duration pause) {
         clients.pauseBetweenWrites(pause.toNanos());
     }

@@ -94,7 +94,6 @@ class SimulationTest {
                 "promotes-at-leisure",
                 "divergence-unseen",
                 "archive-replaces-own-wal",
-                "archive-hides-end-of-replay",
                 "promotion-waits-for-archive"
             })
     @Tag("slow")
