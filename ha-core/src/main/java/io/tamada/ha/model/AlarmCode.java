@@ -37,6 +37,8 @@ public record AlarmCode(String id, Severity severity) {
 
     public static final AlarmCode COMMITS_BLOCKED = critical("commits_blocked");
     public static final AlarmCode SLOT_RETAINS_WAL = warning("slot_retains_wal");
+    public static final AlarmCode MEMBER_SLOT_DROPPED = warning("member_slot_dropped");
+    public static final AlarmCode STANDBY_REFUSES_QUERIES = warning("standby_refuses_queries");
     public static final AlarmCode REPLICATION_LOGIN_REFUSED = warning("replication_login_refused");
     public static final AlarmCode COMMITS_WAITING = critical("commits_waiting");
     public static final AlarmCode ARCHIVING_FAILED = warning("archiving_failed");

@@ -186,6 +186,8 @@ public enum Rule {
     CLEAR_REQUEST("clearing the switchover or failover request: %s"),
     BEGIN_SCHEDULED_SWITCHOVER(
             "the scheduled switchover is due: removing its time from the request"),
+    NAME_READY_CANDIDATE(
+            "naming %s in the switchover request, because the other candidates have a replay backlog"),
     HAND_OVER("switchover: demoting self in favor of %s"),
     WAIT_FOR_CANDIDATE(
             "stopped for a switchover: keeping the leader key until the candidate has all WAL: %s"),

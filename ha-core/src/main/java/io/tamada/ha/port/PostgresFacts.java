@@ -2,11 +2,13 @@ package io.tamada.ha.port;
 
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.HostFault;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.WalShortage;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,9 @@ public final class PostgresFacts {
     private final @Nullable HostFault hostFault;
     private final boolean copied;
     private final @Nullable Upstream lastUpstream;
+    private final @Nullable Lsn redo;
+    private final @Nullable WalShortage walShortage;
+    private final boolean refusesQueries;
 
     private PostgresFacts(Builder b) {
         storageFault = b.storageFault;
@@ -38,6 +43,9 @@ public final class PostgresFacts {
         hostFault = b.hostFault;
         copied = b.copied;
         lastUpstream = b.lastUpstream;
+        redo = b.redo;
+        walShortage = b.walShortage;
+        refusesQueries = b.refusesQueries;
     }
 
     /// Starts with nothing known.
@@ -64,6 +72,9 @@ public final class PostgresFacts {
                 .recoveryConflict(recoveryConflict)
                 .copied(copied)
                 .lastUpstream(lastUpstream)
+                .redo(redo)
+                .walShortage(walShortage)
+                .refusesQueries(refusesQueries)
                 .build();
     }
 
@@ -127,6 +138,23 @@ public final class PostgresFacts {
         return lastUpstream;
     }
 
+    /// Returns the redo point of the running server's last checkpoint or restartpoint; null if it
+    /// is unknown. Without it, slots do not retain the WAL that a rewind needs.
+    public @Nullable Lsn redo() {
+        return redo;
+    }
+
+    /// Returns null unless the disk for WAL is about to be full.
+    public @Nullable WalShortage walShortage() {
+        return walShortage;
+    }
+
+    /// Whether the standby has consistent data, but accepts no connections yet. It confirms commits
+    /// and can be promoted, but its slots and senders are unknown.
+    public boolean refusesQueries() {
+        return refusesQueries;
+    }
+
     private List<@Nullable Object> values() {
         return Arrays.asList(
                 storageFault,
@@ -139,7 +167,10 @@ public final class PostgresFacts {
                 recoveryConflict,
                 hostFault,
                 copied,
-                lastUpstream);
+                lastUpstream,
+                redo,
+                walShortage,
+                refusesQueries);
     }
 
     @Override
@@ -170,6 +201,9 @@ public final class PostgresFacts {
         private @Nullable HostFault hostFault;
         private boolean copied;
         private @Nullable Upstream lastUpstream;
+        private @Nullable Lsn redo;
+        private @Nullable WalShortage walShortage;
+        private boolean refusesQueries;
 
         private Builder() {}
 
@@ -225,6 +259,21 @@ public final class PostgresFacts {
 
         public Builder lastUpstream(@Nullable Upstream value) {
             lastUpstream = value;
+            return this;
+        }
+
+        public Builder redo(@Nullable Lsn value) {
+            redo = value;
+            return this;
+        }
+
+        public Builder walShortage(@Nullable WalShortage value) {
+            walShortage = value;
+            return this;
+        }
+
+        public Builder refusesQueries(boolean value) {
+            refusesQueries = value;
             return this;
         }
 

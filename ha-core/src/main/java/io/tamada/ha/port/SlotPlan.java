@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///   when slots only need advancing
 /// @param cleanXmin whether a leader is known, so that an inactive slot that holds back vacuum is
 ///   stale
-/// @param absent the wanted slots that are only retained for absent members. They give way to the
-///   others when `max_replication_slots` is reached
+/// @param absent the slots of members that do not use them. The wanted ones give way to the others
+///   when `max_replication_slots` is reached. Those that are not wanted would fill the disk, and
+///   are dropped even if a WAL sender holds them
 public record SlotPlan(
         Map<String, Wanted> wanted,
         List<SlotDefinition.Matcher> ignored,

@@ -76,7 +76,10 @@ final class DecisionLog {
         }
         for (String reason : step.because()) {
             boolean warning = step.warnings().contains(reason);
-            log.log(warning ? Level.WARNING : Level.INFO, withRule(reason, step));
+            // Alarms logs these when they change.
+            if (!reason.startsWith("ALARM: ")) {
+                log.log(warning ? Level.WARNING : Level.INFO, withRule(reason, step));
+            }
         }
         String prefix = seen.settings().paused() ? "PAUSE: " : "";
         log.log(Level.INFO, withRule(prefix + step.says(), step));

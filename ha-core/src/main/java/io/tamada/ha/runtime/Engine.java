@@ -144,6 +144,18 @@ public final class Engine {
                             }
 
                             @Override
+                            public void fences() {
+                                if (!observer.settings().paused()) {
+                                    statusPublisher.fenced();
+                                }
+                            }
+
+                            @Override
+                            public boolean givesUp() {
+                                return observer.givesUp();
+                            }
+
+                            @Override
                             public Duration ttl() {
                                 return observer.settings().timings().ttl();
                             }

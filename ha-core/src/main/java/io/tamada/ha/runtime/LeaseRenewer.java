@@ -47,6 +47,14 @@ final class LeaseRenewer {
         /// Called once when the authority is about to end. Returns immediately.
         default void expires() {}
 
+        /// Called before and after fencing. Returns immediately.
+        default void fences() {}
+
+        /// Whether the leader is giving up its lease because its server or its storage has failed.
+        default boolean givesUp() {
+            return false;
+        }
+
         Duration ttl();
     }
 
@@ -117,7 +125,9 @@ final class LeaseRenewer {
         if (now - keeper.renewalDueNanos() < 0) {
             return Math.min(keeper.renewalDueNanos(), guardAt);
         }
-        if (now - loop.lastCycleNanos() > loop.ttl().toNanos()) {
+        // A loop that is blocked on a failed disk will not release the lease, and nothing is gained
+        // by keeping it.
+        if (now - loop.lastCycleNanos() > loop.ttl().toNanos() / (loop.givesUp() ? 3 : 1)) {
             return Math.min(now + retry().toNanos(), guardAt);
         }
         return renew(guardAt);
@@ -188,6 +198,7 @@ final class LeaseRenewer {
     private void fenceBeforeExpiry(long until) {
         if (announcedEnd != until) {
             announcedEnd = until;
+            loop.fences();
             loop.expires();
         }
         if (fencedEnd == until || !loop.needsEntitlement()) {
@@ -200,6 +211,7 @@ final class LeaseRenewer {
                         ? "The leader lease was lost and the HA loop has not reacted: stopping PostgreSQL by force"
                         : "The leader lease is about to expire and the HA loop has not reacted: stopping PostgreSQL by force");
         boolean certain = context.postgres().fence(Deadline.after(time, FENCE));
+        loop.fences();
         if (!certain) {
             LOG.log(
                     Level.ERROR,

@@ -16,6 +16,7 @@ import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
+import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.lease.WriteAuthority;
 import io.tamada.ha.policy.standby.CopiedData;
@@ -46,6 +47,7 @@ final class Observer {
 
     private volatile MemberSettings me;
     private volatile boolean leaving;
+    private volatile boolean givesUp;
     private volatile @Nullable String site;
 
     private boolean confirmed;
@@ -222,7 +224,14 @@ final class Observer {
     /// Copies the parts of the policy's memory that other threads need.
     void remember(Memory memory) {
         leaseState = memory.lease();
+        SteppingDown down = memory.steppingDown();
+        givesUp = down != null && down.why() == SteppingDown.Why.FAILED_POSTGRES;
         renewals.record(memory.cluster().heartbeat());
+    }
+
+    /// Whether this leader is stepping down after a failure. Thread-safe.
+    boolean givesUp() {
+        return givesUp;
     }
 
     /// Whether a change of a member key may be the leader's next renewal, whose time must be

@@ -17,6 +17,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
@@ -76,6 +77,7 @@ final class StatusPublisher {
     // Written only by the HA loop.
     private final AtomicLong cyclesStarted = new AtomicLong();
     private volatile long cyclePublished;
+    private volatile long fencedInCycle = -1;
     private volatile HaStatus status;
     private HaStatus lastEmitted;
     private @Nullable HeldLease lastLease;
@@ -111,7 +113,20 @@ final class StatusPublisher {
     }
 
     HaStatus status() {
-        return status;
+        boolean fenced = cyclePublished <= fencedInCycle;
+        HaStatus last = status;
+        return fenced && last.postgres() instanceof LocalPostgres.Primary
+                ? last.toBuilder()
+                        .postgres(new LocalPostgres.Stopping(null, true))
+                        .state(PostgresState.STOPPING)
+                        .build()
+                : last;
+    }
+
+    /// Notes that the server is being stopped without the HA loop, which may be blocked for good.
+    /// The other members elect nobody while this one reports a primary.
+    void fenced() {
+        fencedInCycle = cyclesStarted.get();
     }
 
     /// Waits for the snapshot of an HA cycle that has not started yet.
@@ -279,6 +294,11 @@ final class StatusPublisher {
                 suspended
                         ? SuspendedStatus.tags(seen.me().tags(), memory.upgrade())
                         : memory.standby().stream().inForce(seen.me().tags());
+        if (seen.facts().refusesQueries()) {
+            Map<String, Object> withoutReads = new LinkedHashMap<>(inForce.all());
+            withoutReads.put("noloadbalance", true);
+            inForce = new Tags(withoutReads);
+        }
         Tags tags =
                 memory.requests().syncDutyReleasedAtNanos() == null
                         ? inForce

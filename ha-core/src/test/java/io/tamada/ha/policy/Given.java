@@ -46,6 +46,7 @@ import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.WalSender;
+import io.tamada.ha.model.WalShortage;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.standby.Upstreams;
@@ -717,6 +718,9 @@ final class Given {
                         .recoveryConflict(recoveryConflict)
                         .hostFault(hostFault)
                         .copied(copied)
+                        .redo(redo)
+                        .walShortage(walShortage)
+                        .refusesQueries(refusesQueries)
                         .lastUpstream(lastUpstream)
                         .build(),
                 new UpgradeView(UpgradeCodec.decode(view), view.systemId(), local, orphaned, step),
@@ -736,6 +740,9 @@ final class Given {
     boolean recoveryConflict;
     boolean copied;
     boolean upstreamInService;
+    boolean refusesQueries;
+    @Nullable Lsn redo;
+    @Nullable WalShortage walShortage;
     @Nullable Upstream lastUpstream;
     private UpgradeView.@Nullable Run step;
 

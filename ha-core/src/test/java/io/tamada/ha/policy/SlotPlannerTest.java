@@ -142,7 +142,9 @@ class SlotPlannerTest {
         g.store(v ->
                 v.status(
                         new ClusterStatus(
-                                Lsn.of(1000), Map.of("c", Lsn.of(800)), Set.of("a", "b", "x"))));
+                                Lsn.of(1000),
+                                Map.of("c", Lsn.of(800), "x", Lsn.of(700)),
+                                Set.of("a", "b", "x"))));
         assertThat(plan(g).wanted())
                 .containsEntry("c", physical(800L, false))
                 .containsEntry("x", physical(null, false))
@@ -152,7 +154,8 @@ class SlotPlannerTest {
     @Test
     void a_leader_keeps_what_a_member_needs_that_is_away_although_its_slot_holds_back_vacuum() {
         Given g = leader();
-        g.store(v -> v.status(new ClusterStatus(Lsn.of(1000), Map.of(), Set.of("x"))));
+        g.store(v ->
+                v.status(new ClusterStatus(Lsn.of(1000), Map.of("x", Lsn.of(800)), Set.of("x"))));
         SlotFacts away =
                 new SlotFacts(
                         false, false, Lsn.of(800), null, null, true, false, false, false, false);
@@ -168,7 +171,8 @@ class SlotPlannerTest {
     @Test
     void a_member_that_never_leads_keeps_slots_of_those_behind_it_only() {
         Given g = tagged(given().tag("nofailover", true), "c", "replicatefrom", "a");
-        g.store(v -> v.status(new ClusterStatus(Lsn.of(1000), Map.of(), Set.of("x"))));
+        g.store(v ->
+                v.status(new ClusterStatus(Lsn.of(1000), Map.of("x", Lsn.of(800)), Set.of("x"))));
         g.config("slots", Map.of("mine", Map.of("type", "physical")));
         assertThat(plan(g).wanted()).containsOnlyKeys("c");
         // Until another leads it keeps them all.
@@ -218,7 +222,7 @@ class SlotPlannerTest {
         Given chain = tagged(given().tag("replicatefrom", "c"), "c", "nostream", true);
         assertThat(plan(permanent(chain)).wanted()).doesNotContainKey("l");
         Given loop = tagged(given().tag("replicatefrom", "c"), "c", "replicatefrom", "c");
-        assertThat(plan(permanent(loop)).wanted()).doesNotContainKey("l");
+        assertThat(plan(permanent(loop)).wanted()).as("c ignores its tag").containsKey("l");
     }
 
     @Test

@@ -44,7 +44,7 @@ class DecisionLogTest {
     }
 
     @Test
-    void reasons_and_alarms_carry_the_rule() throws Exception {
+    void reasons_carry_the_rule_and_an_alarm_is_not_repeated_in_each_cycle() throws Exception {
         runCycle(
                 Watchdog.NONE,
                 step(
@@ -53,10 +53,7 @@ class DecisionLogTest {
                         "b is behind",
                         "ALARM: no WAL"));
         assertThat(lines)
-                .endsWith(
-                        "INFO b is behind [rule=follows]",
-                        "WARNING ALARM: no WAL [rule=follows]",
-                        "INFO waiting [rule=follows]");
+                .endsWith("INFO b is behind [rule=follows]", "INFO waiting [rule=follows]");
     }
 
     @Test

@@ -46,7 +46,10 @@ public final class CommonRules {
     /// Advances existing slots without creating or dropping any, because the view may be outdated.
     static @Nullable Decision advanceSlots(DecisionContext d, ClusterView view) {
         LocalPostgres.Server server = d.seen.postgres().running();
-        if (server == null || !d.seen.settings().useSlots() || !d.notYet(Rule.SYNC_SLOTS)) {
+        if (server == null
+                || d.seen.facts().refusesQueries()
+                || !d.seen.settings().useSlots()
+                || !d.notYet(Rule.SYNC_SLOTS)) {
             return null;
         }
         SlotPlan full = new SlotPlanner(d, view).plan();
@@ -67,7 +70,10 @@ public final class CommonRules {
 
     static @Nullable Decision slots(DecisionContext d, ClusterView view, boolean keepUnknown) {
         LocalPostgres.Server server = d.seen.postgres().running();
-        if (server == null || view.config() == null || !d.notYet(Rule.SYNC_SLOTS)) {
+        if (server == null
+                || d.seen.facts().refusesQueries()
+                || view.config() == null
+                || !d.notYet(Rule.SYNC_SLOTS)) {
             return null;
         }
         SlotPlan wanted =

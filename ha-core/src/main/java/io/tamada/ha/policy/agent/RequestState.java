@@ -1,6 +1,7 @@
 package io.tamada.ha.policy.agent;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.ScheduledRestart;
@@ -27,22 +28,30 @@ public record RequestState(
     public static final RequestState NONE = new RequestState(null, null, null, null, null);
 
     /// @param sinceNanos when this member first saw it
-    public record Pending(Revision request, long sinceNanos) {}
+    /// @param mark set while the leader waits for the standbys' replay
+    public record Pending(Revision request, long sinceNanos, @Nullable Mark mark) {}
+
+    /// The end of the leader's WAL at one time.
+    public record Mark(Lsn position, long atNanos) {}
 
     public static void update(DecisionContext d, ClusterView view) {
         RestartTurn.update(d);
         RequestState s = d.memory.requests;
         Revision request = view.failover() == null ? null : view.failover().revision();
         if (s.pending == null || !s.pending.request.equals(request)) {
-            Pending now = request == null ? null : new Pending(request, d.seen.now());
-            d.memory.requests =
-                    new RequestState(
-                            s.scheduledRestart,
-                            s.syncDutyReleasedAtNanos,
-                            s.abandonedStop,
-                            now,
-                            s.restartTurn);
+            pends(d, request == null ? null : new Pending(request, d.seen.now(), null));
         }
+    }
+
+    public static void pends(DecisionContext d, @Nullable Pending pending) {
+        RequestState s = d.memory.requests;
+        d.memory.requests =
+                new RequestState(
+                        s.scheduledRestart,
+                        s.syncDutyReleasedAtNanos,
+                        s.abandonedStop,
+                        pending,
+                        s.restartTurn);
     }
 
     /// Restores a scheduled restart that the previous agent run published.

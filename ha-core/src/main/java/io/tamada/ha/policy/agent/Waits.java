@@ -162,7 +162,8 @@ public final class Waits {
     private static @Nullable Problem ofWork(Observation seen, ServerHealth.Progress progress) {
         Duration start = seen.settings().primaryStartTimeout();
         boolean leads = seen.lease() != null;
-        if (progress.stalled().compareTo(leads ? alarmAfter(seen) : clamp(start, IDLE_MAX)) >= 0) {
+        Duration idle = start.isZero() ? IDLE_MAX : clamp(start, IDLE_MAX);
+        if (progress.stalled().compareTo(leads ? alarmAfter(seen) : idle) >= 0) {
             String work =
                     seen.task() instanceof TaskView.Running(PostgresTask task, _, _)
                             ? "'" + task.title() + "'"

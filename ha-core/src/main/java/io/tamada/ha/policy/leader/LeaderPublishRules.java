@@ -177,7 +177,9 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
                     }
                 });
         LostSlots.mark(d, view, server, slots);
-        slots.put(SlotNames.of(d.me()), position);
+        // After a failover this member may need a rewind, and the WAL from its redo point.
+        Lsn redo = d.standbyCluster() ? null : d.seen.facts().redo();
+        slots.put(SlotNames.of(d.me()), redo == null ? position : redo);
         return new ClusterStatus(position, slots, retained(), lineage, null);
     }
 

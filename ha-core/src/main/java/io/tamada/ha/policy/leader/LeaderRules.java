@@ -228,7 +228,17 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         boolean stalled =
                 d.seen.health().progress() != null
                         && d.stalled(starting.elapsed()).compareTo(d.startTimeout()) >= 0;
-        return failOver(d, view, Rule.START_TOO_SLOW, stalled && !starting.standby());
+        boolean recovers =
+                configured.isZero()
+                        && requested == null
+                        && d.stalled(starting.elapsed()).compareTo(d.startTimeout()) < 0;
+        return failOver(
+                d,
+                recovers
+                        ? SuccessionRules.anyThatCanCommit(d, view)
+                        : SuccessionRules.anyNear(d, view),
+                Rule.START_TOO_SLOW,
+                stalled && !starting.standby());
     }
 
     private Decision unresponsive(LocalPostgres.Unresponsive u) {
@@ -248,8 +258,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
 
     /// @param orRestart whether to restart instead of waiting if no member can take over
     public static Decision failOver(
-            DecisionContext d, ClusterView view, Rule rule, boolean orRestart) {
-        return switch (SuccessionRules.anyNear(d, view)) {
+            DecisionContext d, SuccessionRules.Answer successors, Rule rule, boolean orRestart) {
+        return switch (successors) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ -> stepDown(d, FAILED_POSTGRES, rule);
             case SuccessionRules.Answer.No(String reason) when !orRestart ->
@@ -290,9 +300,6 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     }
 
     private Decision primaryRoutine(LocalPostgres.Primary p) {
-        if (!p.checkpointed() && d.notYet(Rule.CHECKPOINT_AFTER_PROMOTE)) {
-            return d.operate(Rule.CHECKPOINT_AFTER_PROMOTE, new PostgresOrder.StartCheckpoint());
-        }
         Decision withdrawn = SyncGuarantee.withdraw(d, view, p);
         if (withdrawn != null) {
             return withdrawn;
@@ -308,6 +315,13 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         return d.first(
                 () -> unlisted ? publish.decide() : null,
                 () -> sync.decide(next),
+                // The checkpointer does not read new synchronous standbys during this checkpoint.
+                () ->
+                        !p.checkpointed() && d.notYet(Rule.CHECKPOINT_AFTER_PROMOTE)
+                                ? d.operate(
+                                        Rule.CHECKPOINT_AFTER_PROMOTE,
+                                        new PostgresOrder.StartCheckpoint())
+                                : null,
                 publish::decide,
                 () -> d.holdFor(nextCycleDelay(p, next), Rule.LEADS));
     }
@@ -316,7 +330,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     private Duration nextCycleDelay(LocalPostgres.Primary p, SyncStep next) {
         boolean awaits = next instanceof SyncStep.Await;
         WaitState.settles(d, !awaits);
-        if (awaits && !d.hasLasted(d.memory.waits.unsettled(), USUAL_CONFIRMATION)) {
+        if (ReplayWait.isOn(d)
+                || (awaits && !d.hasLasted(d.memory.waits.unsettled(), USUAL_CONFIRMATION))) {
             return VERY_SOON;
         }
         return p.checkpointed() && next instanceof SyncStep.Settled

@@ -1,6 +1,7 @@
 package io.tamada.ha.policy.leader;
 
 import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
@@ -14,10 +15,12 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.election.Ballot;
 import io.tamada.ha.policy.election.Candidates;
+import io.tamada.ha.policy.sync.AbsentStandbys;
 import io.tamada.ha.policy.sync.AcknowledgedWal;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -110,13 +113,44 @@ public final class SuccessionRules {
         return ask(d, view, null, null, false, mine, null);
     }
 
+    /// Like [#anyNear], for a server that can recover in place. In strict mode a successor without
+    /// another standby would wait for this member's recovery and rewind, and a crash that follows
+    /// the primary would use up the members.
+    public static Answer anyThatCanCommit(DecisionContext d, ClusterView view) {
+        if (!d.seen.settings().replication().isStrict() || d.standbyCluster()) {
+            return anyNear(d, view);
+        }
+        Decision question =
+                d.askMissing(Rule.ASK_SUCCESSORS, Candidates.members(d.me(), view).values());
+        Answer answer = question != null ? new Answer.Ask(question) : anyNear(d, view);
+        if (answer instanceof Answer.Yes(List<MemberName> best)) {
+            for (MemberName successor : best) {
+                if (view.members().values().stream()
+                        .noneMatch(other ->
+                                !other.name().equals(successor) && couldConfirm(d, view, other))) {
+                    return new Answer.No(successor + " would have no synchronous standby");
+                }
+            }
+        }
+        return answer;
+    }
+
+    private static boolean couldConfirm(DecisionContext d, ClusterView view, MemberStatus member) {
+        return d.answerOf(member.name()) instanceof PeerAnswer.Answered a
+                && Eligibility.vouches(a)
+                && AbsentStandbys.mayBeSynchronous(d, view, member)
+                && Eligibility.of(view, d.seen.settings())
+                                .first(member.name(), a, Set.of(Reason.LAG, Reason.DIVERGED))
+                        == null;
+    }
+
     private static boolean noFailover(ClusterView view, MemberName name) {
         MemberStatus member = view.member(name);
         return member != null && member.tags().noFailover();
     }
 
     /// In synchronous mode, only a synchronous standby may take over.
-    private static boolean syncAllows(DecisionContext d, ClusterView view, MemberName name) {
+    static boolean syncAllows(DecisionContext d, ClusterView view, MemberName name) {
         return !Candidates.syncActive(d, view) || view.sync().value().lists(name);
     }
 

@@ -60,6 +60,18 @@ public final class SwitchoverRules {
         if (wrong != null) {
             return clear(d, key, wrong);
         }
+        ReplayWait replay = replayWait(d, view, request);
+        List<MemberName> slow = replay == null ? List.of() : replay.slow();
+        if (replay != null && replay.isNeeded()) {
+            String backlog = "the first commit of " + slow + " would wait for the replay of WAL";
+            if (!replay.isOver()) {
+                replay.goOn();
+                return d.pass("postponing the switchover: " + backlog);
+            }
+            if (replay.request().maxGap() != null) {
+                return clear(d, key, backlog + ", which could exceed the maximum gap");
+            }
+        }
         boolean manual = request instanceof FailoverRequest.Failover;
         return switch (SuccessionRules.ask(d, view, request.target(), null, manual, mine, null)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
@@ -73,15 +85,38 @@ public final class SwitchoverRules {
                 if (best.isEmpty()) {
                     yield clear(d, key, "no member of site " + site + " may be promoted");
                 }
-                for (MemberName successor : best) {
+                List<MemberName> ready =
+                        best.stream().filter(name -> !slow.contains(name)).toList();
+                for (MemberName successor : ready.isEmpty() ? best : ready) {
                     if (manual || Handover.receivesWal(d, view, successor)) {
-                        yield stepDown(d, request, successor, best);
+                        // An election does not look at the backlog.
+                        yield request instanceof Switchover s
+                                        && !ready.isEmpty()
+                                        && !ready.equals(best)
+                                ? rewrite(
+                                        d,
+                                        Rule.NAME_READY_CANDIDATE,
+                                        new Switchover(s.leader(), successor, null, s.maxGap()),
+                                        successor)
+                                : stepDown(d, request, successor, best);
                     }
                 }
                 String loss = ", so commits would be lost; use a failover to accept the loss";
                 yield clear(d, key, "no WAL is streaming to " + best + loss);
             }
         };
+    }
+
+    /// Returns null unless a serving primary is asked for a switchover now.
+    private static @Nullable ReplayWait replayWait(
+            DecisionContext d, ClusterView view, FailoverRequest request) {
+        RequestState.Pending pending = d.memory.requests.pending();
+        return request instanceof Switchover s
+                        && s.scheduledAt() == null
+                        && pending != null
+                        && d.seen.postgres() instanceof LocalPostgres.Primary primary
+                ? new ReplayWait(d, view, primary, s, pending)
+                : null;
     }
 
     private static @Nullable String wrong(DecisionContext d, FailoverRequest request) {
@@ -136,14 +171,22 @@ public final class SwitchoverRules {
     /// The other members ignore a request that is not due by their own clocks, so only the leader's
     /// clock may decide.
     private static Decision unschedule(DecisionContext d, Switchover due) {
+        return rewrite(
+                d,
+                Rule.BEGIN_SCHEDULED_SWITCHOVER,
+                new Switchover(due.leader(), due.candidate(), null, due.maxGap()));
+    }
+
+    private static Decision rewrite(
+            DecisionContext d, Rule rule, Switchover request, Object... details) {
         Versioned<FailoverRequest> key = Objects.requireNonNull(d.storedView().failover());
-        var now = new Switchover(due.leader(), due.candidate(), null, due.maxGap());
-        return d.notYet(Rule.BEGIN_SCHEDULED_SWITCHOVER)
+        return d.notYet(rule)
                 ? d.write(
-                        Rule.BEGIN_SCHEDULED_SWITCHOVER,
-                        new DcsEntry.Failover(now),
-                        Precondition.at(key.revision()))
-                : d.holdFor(Duration.ofMillis(200), Rule.BEGIN_SCHEDULED_SWITCHOVER);
+                        rule,
+                        new DcsEntry.Failover(request),
+                        Precondition.at(key.revision()),
+                        details)
+                : d.holdFor(Duration.ofMillis(200), rule, details);
     }
 
     /// Returns `primary_stop_timeout` if it applies; otherwise null.

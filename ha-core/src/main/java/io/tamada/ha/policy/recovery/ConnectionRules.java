@@ -12,6 +12,7 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.leader.LeaderRules;
+import io.tamada.ha.policy.leader.SuccessionRules;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +71,8 @@ public final class ConnectionRules {
             return null;
         }
         if (d.seen.lease() != null) {
-            return LeaderRules.failOver(d, view, Rule.HUNG, refusesClients(d.seen));
+            return LeaderRules.failOver(
+                    d, SuccessionRules.anyNear(d, view), Rule.HUNG, refusesClients(d.seen));
         }
         return refusesClients(d.seen) && !d.seen.postgres().mayAcceptWrites() ? restart(d) : null;
     }

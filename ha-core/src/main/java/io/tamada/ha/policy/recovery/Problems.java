@@ -19,6 +19,7 @@ import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.leader.SiteHandover;
 import io.tamada.ha.policy.slots.LostSlots;
+import io.tamada.ha.policy.slots.MemberWal;
 import io.tamada.ha.policy.standby.MissingWalRules;
 import io.tamada.ha.policy.sync.ApplicationNameConflicts;
 import java.util.List;
@@ -62,6 +63,7 @@ public final class Problems {
                         SiteHandover.problem(seen),
                         StartAttempts.problem(seen, memory.start().attempts()),
                         LostSlots.problem(seen),
+                        MemberWal.problem(seen),
                         ApplicationNameConflicts.problem(seen, memory.replication().senders()),
                         ofMissingWal(seen, memory.standby().clonedForWalNanos()))
                 .filter(Objects::nonNull)

@@ -145,11 +145,12 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     private Decision leading() {
         Decision delay = StartAttempts.delay(d);
         if (delay != null) {
-            return d.first(this::handOver, () -> delay);
+            return d.first(() -> handOver(SuccessionRules.anyNear(d, view)), () -> delay);
         }
         Duration limit = d.seen.settings().primaryStartTimeout();
         ControlData control = stopped.control();
-        Decision handOver = limit.isZero() ? handOver() : null;
+        Decision handOver =
+                limit.isZero() ? handOver(SuccessionRules.anyThatCanCommit(d, view)) : null;
         if (handOver != null) {
             return handOver;
         }
@@ -175,8 +176,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
 
     /// With `primary_start_timeout: 0`, or if the server keeps crashing, a healthy member takes
     /// over immediately.
-    private @Nullable Decision handOver() {
-        return switch (SuccessionRules.anyNear(d, view)) {
+    private @Nullable Decision handOver(SuccessionRules.Answer successors) {
+        return switch (successors) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ -> {
                 SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);

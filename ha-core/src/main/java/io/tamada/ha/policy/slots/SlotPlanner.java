@@ -54,6 +54,7 @@ public record SlotPlanner(DecisionContext d, ClusterView view) {
                 new HashSet<>(keepForAll && !noFailover ? view.status().retainSlots() : Set.of());
         absent.remove(SlotNames.of(d.me()));
         absent.removeAll(wanted.keySet());
+        absent.removeIf(name -> !MemberWal.isWorthKeeping(name, slots(), view.status()));
         // An absent member reconnects to the leader, so the leader keeps its slot even though the
         // slot holds back vacuum.
         absent.forEach(name -> wanted.put(name, new SlotPlan.Wanted(PHYSICAL, null, leads)));
@@ -62,6 +63,23 @@ public record SlotPlanner(DecisionContext d, ClusterView view) {
             wanted.remove(lost);
             ignored.add(new SlotDefinition.Matcher(lost, null, null, null));
         }
+        Set<String> members = new HashSet<>();
+        view.members().keySet().forEach(name -> members.add(SlotNames.of(name)));
+        Set<String> fillingDisk =
+                MemberWal.fillingDisk(
+                        d.seen,
+                        slots(),
+                        (name, slot) ->
+                                !slot.logical()
+                                        // The WAL sender of a lost host stays until
+                                        // `wal_sender_timeout`.
+                                        && (absent.contains(name)
+                                                || (members.contains(name) && !slot.active()))
+                                        && !d.seen.settings().permanentSlots().containsKey(name)
+                                        && ignored.stream()
+                                                .noneMatch(matcher -> matcher.matches(name, slot)));
+        wanted.keySet().removeAll(fillingDisk);
+        absent.addAll(fillingDisk);
         boolean clean = leads || !view.isLeaderless();
         return new SlotPlan(wanted, ignored, d.paused(), clean, absent);
     }
@@ -83,6 +101,11 @@ public record SlotPlanner(DecisionContext d, ClusterView view) {
         return ignored;
     }
 
+    private Map<String, SlotFacts> slots() {
+        LocalPostgres.Server server = d.seen.postgres().running();
+        return server == null ? Map.of() : server.slots();
+    }
+
     private int version() {
         LocalPostgres.Server server = d.seen.postgres().running();
         return server == null ? 0 : server.version();
@@ -99,10 +122,20 @@ public record SlotPlanner(DecisionContext d, ClusterView view) {
                         : fromMe && !view.leader().isHeldBy(member.name());
         boolean exists = keepForAll ? !noFailover || fromMe : active;
         Lsn position = view.status().slots().get(SlotNames.of(member.name()));
-        if (from != null && member.position() != null) {
+        // A member that does not follow may have to be rewound to before its position.
+        boolean follows =
+                member.software() == null ? !member.isPrimary() : member.replicationState() != null;
+        if (from != null && follows && member.position() != null) {
             position = position == null ? member.position() : Lsn.max(position, member.position());
         }
-        return exists ? new SlotPlan.Wanted(PHYSICAL, position, active) : null;
+        Lsn limit = MemberWal.rewindStart(d.seen, view.status());
+        if (position != null && limit != null && limit.isBefore(position)) {
+            position = limit;
+        }
+        // The leader's published positions may still be those of its predecessor.
+        return exists
+                ? new SlotPlan.Wanted(PHYSICAL, leads && active ? null : position, active)
+                : null;
     }
 
     private void permanent(boolean leads, int version, Map<String, SlotPlan.Wanted> wanted) {
@@ -149,19 +182,9 @@ public record SlotPlanner(DecisionContext d, ClusterView view) {
         if (d.seen.me().tags().noStream()) {
             return false;
         }
-        Set<MemberName> visited = new HashSet<>();
-        MemberName from = Upstreams.preferred(view, d.me(), d.tags());
-        while (from != null) {
-            MemberStatus member = view.member(from);
-            if (member == null) {
-                return true;
-            }
-            if (member.tags().noStream() || !visited.add(from)) {
-                return false;
-            }
-            from = member.tags().replicateFrom();
-        }
-        return true;
+        return Upstreams.chain(view, Upstreams.preferred(view, d.me(), d.tags())).stream()
+                .map(view::member)
+                .noneMatch(member -> member != null && member.tags().noStream());
     }
 
     /// Whether the plan would create, drop or advance nothing, so that no SQL is needed.

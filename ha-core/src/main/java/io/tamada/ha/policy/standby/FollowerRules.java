@@ -221,12 +221,15 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                     ? d.hold(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE)
                     : d.holdFor(SOON, Rule.NOT_READY_TO_FOLLOW);
         }
+        LogicalSlots slots = new LogicalSlots(d, view, standby);
         boolean ownKey = leader.equals(d.me()) && !d.paused();
         return d.first(
                 () -> CommonRules.perform(d, view),
                 () -> SiteHandover.confirm(d, view),
-                new LogicalSlots(d, view, standby)::copy,
-                new LogicalSlots(d, view, standby)::prove,
+                () ->
+                        d.seen.facts().refusesQueries()
+                                ? null
+                                : d.firstIfAny(slots::copy, slots::prove),
                 () -> ownKey ? d.hold(Rule.LEASE_NOT_REGAINED) : LeaderProbe.decide(d, view),
                 this::rest);
     }

@@ -1,5 +1,6 @@
 package io.tamada.ha.policy.standby;
 
+import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
@@ -65,20 +66,22 @@ public final class Upstreams {
     /// Returns the `replicatefrom` member; null if there is none. The tag is ignored if it forms a
     /// cycle, whose members would receive no WAL.
     public static @Nullable MemberName preferred(ClusterView view, MemberName name, Tags tags) {
-        boolean cycle =
-                chain(view, tags.replicateFrom()).stream()
-                        .takeWhile(next -> !view.leader().isHeldBy(next))
-                        .anyMatch(name::equals);
-        return cycle ? null : tags.replicateFrom();
+        return chain(view, tags.replicateFrom()).contains(name) && !view.leader().isHeldBy(name)
+                ? null
+                : tags.replicateFrom();
     }
 
-    /// Returns a member and those that it is configured to stream from, in that order.
+    /// Returns a member and those that it is configured to stream from, in that order. The leader
+    /// ends the chain, whatever its own tag says.
     public static SequencedSet<MemberName> chain(ClusterView view, @Nullable MemberName first) {
         SequencedSet<MemberName> chain = new LinkedHashSet<>();
         MemberName next = first;
         while (next != null && chain.add(next)) {
             MemberStatus member = view.member(next);
-            next = member == null ? null : member.tags().replicateFrom();
+            next =
+                    member == null || view.leader().isHeldBy(next)
+                            ? null
+                            : member.tags().replicateFrom();
         }
         return chain;
     }
@@ -113,14 +116,14 @@ public final class Upstreams {
         return next;
     }
 
-    /// Returns a running `clonefrom` member other than this member and the leader, or else the
-    /// leader.
+    /// Returns a `clonefrom` standby that receives WAL, or else the leader. A copy of any other
+    /// standby could not catch up.
     public static Upstream cloneSource(DecisionContext d, ClusterView view, MemberName leader) {
         List<MemberStatus> tagged =
                 view.members().values().stream()
                         .filter(m -> m.tags().cloneFrom() && m.isRunning() && m.connUrl() != null)
                         .filter(m -> !m.name().equals(d.me()) && !m.name().equals(leader))
-                        .filter(m -> !hasDiverged(view, m))
+                        .filter(m -> !hasDiverged(view, m) && isSupplied(m))
                         .toList();
         String site = d.seen.site();
         List<MemberStatus> near =
@@ -132,6 +135,11 @@ public final class Upstreams {
             return ofMember(tagged.get(Math.floorMod(d.me().value().hashCode(), tagged.size())));
         }
         return ofMember(view.member(leader));
+    }
+
+    /// Not every version of Patroni publishes how it receives WAL.
+    private static boolean isSupplied(MemberStatus member) {
+        return !member.lacksWal() && (member.software() == null || Eligibility.receivesWal(member));
     }
 
     public static Upstream ofMember(@Nullable MemberStatus member) {

@@ -122,8 +122,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         }
         rows.remove(d.me());
         rows.keySet().removeAll(ApplicationNameConflicts.excluded(d, view));
-        // A member that is configured to stream from one of these will leave this primary.
-        rows.values().removeIf(row -> !Collections.disjoint(streaming, sources(view, row)));
+        rows.values().removeIf(row -> isAboutToLeave(view, row, streaming));
         return sorted(rows);
     }
 
@@ -167,8 +166,12 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         return rows;
     }
 
-    private static Set<MemberName> sources(ClusterView view, Row row) {
-        return Upstreams.chain(view, Upstreams.preferred(view, row.name(), row.tags()));
+    /// A member leaves this primary for its `replicatefrom` member, if that one receives its WAL.
+    private static boolean isAboutToLeave(ClusterView view, Row row, Set<MemberName> streaming) {
+        MemberName relay = Upstreams.preferred(view, row.name(), row.tags());
+        return relay != null
+                && !Collections.disjoint(streaming, Upstreams.chain(view, relay))
+                && (streaming.contains(relay) || Eligibility.receivesWal(view.member(relay)));
     }
 
     private static @Nullable Lsn position(WalSender sender, String synchronousCommit) {
