@@ -5,6 +5,7 @@
 //
 // A second file says when the watchdog device fires. The guard also stops the server before that, and then disarms the device.
 #include "servers.h"
+#include "sessions.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -20,6 +21,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -36,6 +38,8 @@
 #define EXIT_POLL_INTERVAL (5 * MILLISECOND)
 // How often to check whether the agent has restarted the fenced server.
 #define RESTART_POLL_INTERVAL (50 * MILLISECOND)
+// How often to check whether the sessions overload the host.
+#define SESSION_POLL_INTERVAL (250 * MILLISECOND)
 // How long after the time for SIGKILL the agent may still disarm the watchdog itself.
 #define AGENT_GRACE (100 * MILLISECOND)
 
@@ -296,6 +300,44 @@ static void detach(void) {
     tzset();
 }
 
+// Starts the process that lowers the priority of busy sessions. It ends with the guard, and has a session of its own, so that its
+// work cannot use up the guard's share of the CPU. Its command line is replaced, so that nobody takes it for the guard.
+static void start_session_watch(int count, char **arguments) {
+    static const char name[] = "tamada-sessions";
+    pid_t guard = getpid();
+    signal(SIGCHLD, SIG_IGN);
+    if (fork() != 0) {
+        return;
+    }
+    prctl(PR_SET_NAME, name);
+    for (int i = 0; i < count; i++) {
+        size_t length = strlen(arguments[i]);
+        memset(arguments[i], 0, length);
+        if (i == 0 && length >= strlen(name)) {
+            memcpy(arguments[i], name, strlen(name));
+        }
+    }
+    setsid();
+    int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
+    dup2(nothing, STDOUT_FILENO);
+    hold_recorded();
+    resume_sessions(held_postmaster());
+    while (getppid() == guard) {
+        bool unfinished = false;
+        if (host_is_overloaded()) {
+            hold_recorded();
+            int lowered = lower_busy_sessions(held_postmaster(), &unfinished);
+            if (lowered > 0) {
+                log_line("WARNING", "lowered the CPU priority of %d sessions that overload this host", lowered);
+            }
+        }
+        if (!unfinished) {
+            poll(NULL, 0, SESSION_POLL_INTERVAL / MILLISECOND);
+        }
+    }
+    _exit(0);
+}
+
 // See JOURNAL_STREAM in systemd.exec(5).
 static bool is_journal(int file) {
     const char *stream = getenv("JOURNAL_STREAM");
@@ -369,6 +411,7 @@ int main(int count, char **arguments) {
     }
     logs_to_journal = is_journal(STDERR_FILENO);
     detach();
+    start_session_watch(count, arguments);
     raise_priority();
     return watch(strtoll(arguments[2], NULL, 10), parent);
 }

@@ -64,10 +64,7 @@ void servers_of(const char *state_file, const char *directory, const char *progr
 
 // ---- one process ----------------------------------------------------------------------------------------------------------
 
-// Returns the length of the text, which is terminated; 0 if it cannot be read.
-static size_t read_entry(int pid, const char *name, char *text, size_t size) {
-    char path[64];
-    snprintf(path, sizeof path, "/proc/%d/%s", pid, name);
+size_t read_text(const char *path, char *text, size_t size) {
     int file = open(path, O_RDONLY | O_CLOEXEC);
     ssize_t length = file < 0 ? 0 : read(file, text, size - 1);
     if (file >= 0) {
@@ -76,6 +73,12 @@ static size_t read_entry(int pid, const char *name, char *text, size_t size) {
     length = length < 0 ? 0 : length;
     text[length] = 0;
     return (size_t)length;
+}
+
+size_t read_entry(int pid, const char *name, char *text, size_t size) {
+    char path[64];
+    snprintf(path, sizeof path, "/proc/%d/%s", pid, name);
+    return read_text(path, text, size);
 }
 
 // Returns false unless the process is alive. See proc(5); the name is in parentheses and may hold any character.
@@ -98,6 +101,10 @@ static bool read_process(int pid, struct process *process) {
 static bool is_alive(int pid, unsigned long long start) {
     struct process process;
     return pid > 0 && read_process(pid, &process) && process.start == start;
+}
+
+int held_postmaster(void) {
+    return is_alive(held.pid, held.start) ? held.pid : 0;
 }
 
 int open_process(int pid) {
