@@ -6,6 +6,7 @@ import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Problem;
@@ -17,6 +18,7 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.WalShortage;
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
@@ -37,14 +39,17 @@ import io.tamada.pg.archive.PromotionArchive;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.ReplicationSource;
 import io.tamada.pg.config.SynchronousNames;
+import io.tamada.pg.health.ClosedStandbyProbe;
 import io.tamada.pg.health.HealthWatch;
 import io.tamada.pg.health.IdleSlots;
 import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.health.PositionProbe;
+import io.tamada.pg.health.ReplayTime;
 import io.tamada.pg.health.ServerReadBack;
 import io.tamada.pg.health.ServerStateProbe;
 import io.tamada.pg.health.StandbyWatch;
 import io.tamada.pg.health.StorageProbe;
+import io.tamada.pg.health.WalSpace;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.Job;
@@ -90,6 +95,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -117,11 +123,17 @@ public final class PostgresManager implements PostgresControl {
     private final Changes changes = new Changes();
     private final Background background;
     private final StandbyWatch standbys;
-    private final Callbacks scripts = new Callbacks(runner);
+
+    /// With its own runner, because the commands of the server's count as the progress of a task.
+    private final Callbacks scripts = new Callbacks(new CommandRunner());
+
     private final RoleCallbacks callbacks = new RoleCallbacks(this::runCallback);
     private final StorageProbe storage;
     private final MissingWalDetector walDetector;
     private final ServerStateProbe look;
+    private final ClosedStandbyProbe closed;
+
+    private final ReplayTime replay = new ReplayTime();
     private final PositionProbe positions = new PositionProbe();
     private final HealthWatch health;
     private final ServerReadBack readBack;
@@ -151,6 +163,9 @@ public final class PostgresManager implements PostgresControl {
 
     private volatile boolean isPrimary;
     private volatile boolean copied;
+    private volatile boolean refusesQueries;
+    private volatile @Nullable Lsn redo;
+    private volatile @Nullable WalShortage walShortage;
     private volatile DataFacts dataFacts = DataFacts.NONE;
     private volatile @Nullable Long detachedSinceNanos;
 
@@ -199,6 +214,8 @@ public final class PostgresManager implements PostgresControl {
                         this::maintainFiles);
         walDetector = new MissingWalDetector(background, changes);
         look = new ServerStateProbe(time, memory, changes, walDetector, slotProof);
+        closed = new ClosedStandbyProbe(time, memory);
+
         health = new HealthWatch(background, memory, walDetector, changes, () -> instance);
 
         checkpoint = new PromotionCheckpoint(background, changes);
@@ -369,15 +386,20 @@ public final class PostgresManager implements PostgresControl {
     public LocalPostgres look(Deadline by) throws InterruptedException {
         PostgresInstance now = instance;
         Consumer<LocalPostgres> probed = callbacks.probeBegins();
-        LocalPostgres seen = target.checked(now, look.look(now, by));
+
+        LocalPostgres asked = look.look(now, by);
+        LocalPostgres.Standby byFiles =
+                asked instanceof LocalPostgres.Starting ? closed.look(now) : null;
+        refusesQueries = byFiles != null;
+        LocalPostgres seen = target.checked(now, byFiles == null ? asked : byFiles);
         if (!memory.creation.isBootstrapping()) {
-            probed.accept(seen);
+            probed.accept(asked);
         }
         if (seen instanceof LocalPostgres.Primary
                 || (seen instanceof LocalPostgres.Standby s && s.isStreaming())) {
             memory.taskProblems.backInService();
         }
-        if (seen.running() != null) {
+        if (asked.running() != null) {
             tasks.seenReady(now);
         }
         origin.refresh(now.data);
@@ -402,7 +424,11 @@ public final class PostgresManager implements PostgresControl {
         }
         health.update(seen);
         standbys.update(seen, memory.ordered.cluster());
-        readBack.update(now, seen);
+        synchronousNames.update(now, asked);
+        readBack.update(now, asked);
+        redo = asked.running() == null ? null : look.redo();
+        walShortage = WalSpace.shortage(now, asked, redo);
+        replay.update(asked, look.hasRecoveryConflict() || readBack.delaysReplay(), time.nanos());
         isPrimary = seen instanceof LocalPostgres.Primary;
         idleSlots.update(
                 seen,
@@ -410,8 +436,8 @@ public final class PostgresManager implements PostgresControl {
                 () -> now.data.walDirectory().toFile().getUsableSpace(),
                 time.nanos());
         delivery.update(now, seen);
-        archiveSupply.update(now, seen);
-        slotProof.update(now, seen);
+        archiveSupply.update(now, asked);
+        slotProof.update(now, asked);
         archiveRequests.update(now, seen);
         promotionArchive.update(now, seen);
         archive.update(now, seen, dataFacts.history(), memory.ordered.cluster());
@@ -461,7 +487,12 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
             throws InterruptedException {
-        return positions.recheck(instance, seen, by);
+        LocalPostgres asked = positions.recheck(instance, seen, by);
+        LocalPostgres.Standby byFiles =
+                asked == null && refusesQueries ? closed.look(instance) : null;
+        return byFiles != null && Objects.equals(byFiles.timeline(), seen.timeline())
+                ? byFiles
+                : asked;
     }
 
     @Override
@@ -475,6 +506,9 @@ public final class PostgresManager implements PostgresControl {
                 .asynchronousDefaults(look.hasAsynchronousDefaults())
                 .recoveryConflict(look.hasRecoveryConflict())
                 .copied(copied)
+                .redo(redo)
+                .walShortage(walShortage)
+                .refusesQueries(refusesQueries)
                 .lastUpstream(lastUpstream.current())
                 .hostFault(memory.hostFaults.current(time.nanos()))
                 .build();
@@ -530,6 +564,7 @@ public final class PostgresManager implements PostgresControl {
                         archive.problems(),
                         archiveSupply.problems(),
                         look.problems(),
+                        refusesQueries ? List.of(ClosedStandbyProbe.PROBLEM) : List.<Problem>of(),
                         configuration.problems(),
                         scripts.problems(instance.settings))
                 .flatMap(List::stream)
@@ -539,7 +574,10 @@ public final class PostgresManager implements PostgresControl {
     /// Returns what the periodic checks of the running server have seen, for
     /// `HostProgram.observations`.
     public Map<String, Object> observations() {
-        return readBack.observations(isPrimary && !look.hasAsynchronousDefaults());
+        Map<String, Object> all =
+                new TreeMap<>(readBack.observations(isPrimary && !look.hasAsynchronousDefaults()));
+        all.putAll(replay.observations());
+        return all;
     }
 
     /// Both Patroni and Tamada leave a base configuration file and a copy of the dynamic

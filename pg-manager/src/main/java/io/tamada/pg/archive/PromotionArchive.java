@@ -1,6 +1,7 @@
 package io.tamada.pg.archive;
 
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.time.Deadline;
@@ -9,6 +10,7 @@ import io.tamada.pg.process.Background;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.Job;
 import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.RestoreGate;
 import io.tamada.pg.timeline.HistoryFiles;
@@ -18,8 +20,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Limits how long a promotion waits for the archive.
 ///
@@ -99,7 +99,7 @@ public final class PromotionArchive {
         private final boolean reads;
         private final Duration limit;
         private Deadline until;
-        private @Nullable String replayed;
+        private Lsn replayed = Lsn.ZERO;
 
         private Wait(PostgresInstance instance) {
             this.instance = instance;
@@ -120,7 +120,7 @@ public final class PromotionArchive {
         }
 
         /// Called before the server is told to promote.
-        public void open() throws IOException, SQLException {
+        public void open() throws IOException, SQLException, InterruptedException {
             if (reads) {
                 replayed = replayed();
                 until = Deadline.after(time, limit);
@@ -129,7 +129,7 @@ public final class PromotionArchive {
         }
 
         /// Ends the server's request if the archive has had its time. Called periodically.
-        public void enforce() throws IOException, SQLException {
+        public void enforce() throws IOException, SQLException, InterruptedException {
             if (!reads || need == ArchiveNeed.UNKNOWN || !until.hasPassed()) {
                 return;
             }
@@ -139,9 +139,9 @@ public final class PromotionArchive {
                 return;
             }
             if (!gate.isClosed()) {
-                String before = replayed;
+                Lsn before = replayed;
                 replayed = replayed();
-                if (!Objects.equals(before, replayed)) {
+                if (!before.equals(replayed)) {
                     until = Deadline.after(time, limit);
                     return;
                 }
@@ -155,8 +155,8 @@ public final class PromotionArchive {
             ArchiveRequests.cancel(script);
         }
 
-        private @Nullable String replayed() throws SQLException {
-            return instance.sql.one("SELECT pg_last_wal_replay_lsn()");
+        private Lsn replayed() throws SQLException, InterruptedException {
+            return ClosedStandby.position(instance, "SELECT pg_last_wal_replay_lsn()");
         }
 
         @Override

@@ -296,7 +296,7 @@ public final class Bootstrap {
             throws IOException, InterruptedException {
         ServerAddress address = instance.localAddress(instance.settings.useUnixSocket);
         try (ToolLogin login =
-                ToolLogin.to(
+                ToolLogin.forScript(
                         instance,
                         address,
                         instance.settings.superuser,

@@ -343,7 +343,7 @@ public final class Cloning {
             throws IOException, InterruptedException {
         ServerAddress source = address == null ? instance.settings.listen : address;
         try (ToolLogin login =
-                ToolLogin.to(
+                ToolLogin.forScript(
                         instance,
                         source,
                         instance.settings.replication,

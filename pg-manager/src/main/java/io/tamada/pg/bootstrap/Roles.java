@@ -62,6 +62,14 @@ final class Roles {
                                 + " TO "
                                 + Sql.identifier(String.valueOf(rewind.username())));
             }
+            if (version.atLeast(170_000)) {
+                // A login trigger must not keep a member from rejoining.
+                Sql.execute(
+                        connection,
+                        "ALTER ROLE "
+                                + Sql.identifier(String.valueOf(rewind.username()))
+                                + " SET event_triggers = off");
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.tamada.ha.model.Values;
 import io.tamada.pg.ControlledParameter;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.storage.RestoreGate;
@@ -164,7 +165,9 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
             throws SQLException {
         for (String name : List.of("primary_conninfo", "primary_slot_name")) {
             String wanted = recovery.parameters().getOrDefault(name, "");
-            if (!wanted.equals(inForce(instance, name))) {
+            // Keepalives are not worth a restart.
+            if (!ConnInfo.withoutKeepalives(wanted)
+                    .equals(ConnInfo.withoutKeepalives(inForce(instance, name)))) {
                 return false;
             }
         }

@@ -1,9 +1,11 @@
 package io.tamada.pg.config;
 
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.ConfigWriter.Plan;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;
@@ -20,20 +22,43 @@ import java.time.Duration;
 /// Puts the `synchronous_standby_names` that the policy orders in force on the running server.
 public final class SynchronousNames {
 
+    private static final Duration UNSEEN_RELOAD = Duration.ofMillis(200);
+    private static final OrderResult AFTER_CHECKPOINT =
+            new OrderResult.Failed(
+                    "synchronous_standby_names takes effect after the current checkpoint");
+
+    private final TimeSource time;
     private final ConfigWriter writer;
     private final ServerRuntimeState memory;
     private final RoleCallbacks callbacks;
     private final Job waitingCommits;
+
+    /// Whether the last probe found a primary without synchronous standbys.
+    private boolean hadNone;
 
     public SynchronousNames(
             Background background,
             Configuration configuration,
             ServerRuntimeState memory,
             RoleCallbacks callbacks) {
+        time = background.time();
         waitingCommits = background.job("waiting-commits");
         writer = configuration.writer;
         this.memory = memory;
         this.callbacks = callbacks;
+    }
+
+    /// Called after each probe. Returns immediately.
+    public void update(PostgresInstance instance, LocalPostgres seen) {
+        if (seen.running() == null) {
+            return;
+        }
+        boolean none =
+                seen instanceof LocalPostgres.Primary && memory.checkpointer.sessionHasNone();
+        if (none && !hadNone && instance.data.version().atLeast(100_000)) {
+            waitingCommits.request(() -> WaitingCommits.releaseWithoutCheckpointer(instance));
+        }
+        hadNone = none;
     }
 
     public OrderResult set(PostgresInstance instance, String ordered, Deadline by)
@@ -47,8 +72,12 @@ public final class SynchronousNames {
             memory.ordered.useSynchronousNames(usersOwn ? null : ordered);
             // Clients wait for this before a promotion, and usually there is nothing to write.
             boolean unchanged = usersOwn && before == null && instance.data.hasRecoverySignal();
-            return !Configuration.isReady(instance)
-                            || (unchanged && ordered.equals(synchronousNames(instance)))
+            if (!Configuration.isReady(instance)) {
+                return memory.closed.examine(instance, time.nanos()) == null
+                        ? OrderResult.DONE
+                        : putInForceUnseen(instance, by);
+            }
+            return unchanged && ordered.equals(synchronousNames(instance))
                     ? OrderResult.DONE
                     : putInForce(instance, ordered, by);
         } catch (IOException e) {
@@ -98,8 +127,24 @@ public final class SynchronousNames {
         }
         return commitsWait(instance, names, applied) || (standby && !promotes)
                 ? OrderResult.DONE
-                : new OrderResult.Failed(
-                        "synchronous_standby_names takes effect after the current checkpoint");
+                : AFTER_CHECKPOINT;
+    }
+
+    /// For a standby that refuses connections, and is about to be promoted. Nothing shows when it
+    /// has read the files.
+    private OrderResult putInForceUnseen(PostgresInstance instance, Deadline by)
+            throws IOException, SQLException, InterruptedException {
+        Plan plan = writer.plan(instance, writer.role(true), true);
+        writer.writeAll(instance, plan, writer.presentRecovery(instance));
+        if (memory.files.areUnread()) {
+            writer.signalReload(instance);
+            Thread.sleep(UNSEEN_RELOAD);
+        }
+        String names =
+                plan.parameters().values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, "");
+        return commitsWait(instance, names, by.within(ConfigWriter.RELOAD_WAIT))
+                ? OrderResult.DONE
+                : AFTER_CHECKPOINT;
     }
 
     private String synchronousNames(PostgresInstance instance) throws SQLException {

@@ -1,6 +1,8 @@
 package io.tamada.pg.config;
 
 import io.tamada.pg.process.Job;
+import io.tamada.pg.server.Checkpointer;
+import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.KeptSession;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -19,6 +21,16 @@ final class WaitingCommits {
     private static final String WRITE_WAL = "SELECT pg_logical_emit_message(false, 'tamada', '')";
     private static final String IF_COMMITS_WAIT =
             " WHERE EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep')";
+
+    private static final Duration CANCEL_PAUSE = Duration.ofMillis(20);
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
+    /// Returns no row unless the names are empty.
+    private static final String CANCEL_WAITS =
+            """
+            SELECT (SELECT count(pg_cancel_backend(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep')
+            WHERE current_setting('synchronous_standby_names') = '' AND NOT pg_is_in_recovery()\
+            """;
 
     private WaitingCommits() {}
 
@@ -42,6 +54,24 @@ final class WaitingCommits {
             }
         } catch (SQLException | InterruptedException e) {
             // The server or the agent has stopped, or the next periodic report releases them.
+        }
+    }
+
+    /// Releases the commits that wait although the names are empty, until the checkpointer has read
+    /// that. Only it would release them, and not before an immediate checkpoint has ended.
+    ///
+    /// A wait that is cancelled ends with a warning, and the commit succeeds.
+    static void releaseWithoutCheckpointer(PostgresInstance instance) throws InterruptedException {
+        Thread.sleep(FIRST_PAUSE);
+        while (Configuration.isReady(instance)) {
+            try {
+                if (Checkpointer.hasRead(instance) || instance.sql.one(CANCEL_WAITS) == null) {
+                    return;
+                }
+                Thread.sleep(CANCEL_PAUSE);
+            } catch (SQLException _) {
+                Thread.sleep(RETRY);
+            }
         }
     }
 }

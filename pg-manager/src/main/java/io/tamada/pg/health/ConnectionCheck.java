@@ -14,6 +14,12 @@ import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.Usage;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.channels.UnresolvedAddressException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -109,7 +115,7 @@ final class ConnectionCheck {
 
     private void attempt(PostgresInstance instance, OsProcess server, long begun) {
         Finding found = null;
-        try (Connection _ = Sql.open(instance.local())) {
+        try (Connection _ = Sql.openSecond(instance.local())) {
             lastFailure = null;
             instance.sql.releaseWalSender();
         } catch (SQLException e) {
@@ -123,6 +129,9 @@ final class ConnectionCheck {
                             Usage.switches(server));
             lastFailure = now;
             Usage usage = Usage.of(server);
+            if (Sql.isLoginTimeout(e)) {
+                knock(instance.local().address());
+            }
             FailedConnection failure =
                     new FailedConnection(
                             ending(e),
@@ -172,28 +181,42 @@ final class ConnectionCheck {
     private static FailedConnection.Since since(Sample before, Sample now, Usage postmaster) {
         return new FailedConnection.Since(
                 postmaster.isRunnable() || now.postmasterSwitches() != before.postmasterSwitches(),
-                now.activity().workedSince(before.activity()),
+                // Load does not explain a wait for a lock.
+                now.activity().workedSince(before.activity())
+                        && now.processes().stream().noneMatch(ServerProcesses::isLoginLockedOut),
                 now.processes().stream()
                         .anyMatch(p ->
                                 !before.processes().contains(p) && ServerProcesses.isSession(p)),
-                now.processes().stream().anyMatch(ServerProcesses::isAuthenticating));
+                now.processes().stream().anyMatch(ServerProcesses::isLoginWaiting));
     }
 
     /// A deleted socket file blocks the agent, but not TCP clients.
     private static boolean answersOverTcp(PostgresInstance instance) {
-        ServerAddress address = instance.localAddress(false);
-        if (address.equals(instance.local().address())) {
+        Sql.Target tcp = instance.local(false);
+        if (tcp.address().equals(instance.local().address())) {
             return false;
         }
-        try (Connection _ =
-                Sql.open(
-                        instance.target(
-                                address,
-                                instance.settings.superuser,
-                                instance.settings.database))) {
+        try (Connection _ = Sql.open(tcp)) {
             return true;
         } catch (SQLException e) {
             return !Sql.isUnanswered(e);
+        }
+    }
+
+    /// Gives the postmaster something to do before the next sample. No further login is sent while
+    /// earlier ones are unanswered.
+    private static void knock(ServerAddress address) {
+        boolean unix = address.host().startsWith("/");
+        try (SocketChannel channel =
+                unix ? SocketChannel.open(StandardProtocolFamily.UNIX) : SocketChannel.open()) {
+            channel.configureBlocking(false);
+            channel.connect(
+                    unix
+                            ? UnixDomainSocketAddress.of(
+                                    address.host() + "/.s.PGSQL." + address.firstPort())
+                            : new InetSocketAddress(address.host(), address.firstPort()));
+        } catch (IOException | UnresolvedAddressException _) {
+            // The next sample shows a postmaster that has not run.
         }
     }
 }

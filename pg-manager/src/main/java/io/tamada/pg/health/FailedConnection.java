@@ -43,7 +43,8 @@ public record FailedConnection(Ending error, boolean stopped, @Nullable Since si
     /// @param alive whether the postmaster has run or wants to run
     /// @param worked whether the server's processes have used the CPU or the disk
     /// @param othersConnect whether a new session has appeared
-    /// @param authenticating whether a backend is waiting in authentication
+    /// @param authenticating whether a backend is waiting in authentication, or for a lock during
+    ///   its login
     public record Since(
             boolean alive, boolean worked, boolean othersConnect, boolean authenticating) {}
 
@@ -79,7 +80,7 @@ public record FailedConnection(Ending error, boolean stopped, @Nullable Since si
             return Cause.MONITORING_FAILS;
         }
         // A login that has no answer was not refused: the host or an authentication server may be
-        // slow.
+        // slow, or a catalog of this one database may be locked.
         return since.alive && since.authenticating ? Cause.MONITORING_FAILS : Cause.NOT_ACCEPTING;
     }
 }

@@ -150,7 +150,8 @@ enum ServerCondition {
         }
     },
 
-    /// Covers every slot, whoever manages it. WAL up to `max_wal_size` is on the disk anyway.
+    /// Covers every slot, whoever manages it. WAL up to `max_wal_size`, and since the last redo
+    /// point, is on the disk anyway.
     SLOTS(
             AlarmCode.SLOT_RETAINS_WAL,
             "let its consumer catch up; only if it is gone for good, remove the slot; max_slot_wal_keep_size sets a limit") {
@@ -166,6 +167,7 @@ enum ServerCondition {
                                    greatest(pg_size_bytes('1GB'), pg_size_bytes(current_setting('max_wal_size'))) bytes
                              WHERE CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END
                                    - restart_lsn > bytes
+                                      AND restart_lsn < (SELECT redo_lsn::pg_lsn FROM pg_control_checkpoint())
                              ORDER BY 1\
                             """));
         }

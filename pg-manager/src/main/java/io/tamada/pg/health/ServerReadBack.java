@@ -272,6 +272,11 @@ public final class ServerReadBack {
         return all;
     }
 
+    /// Whether the standby was last seen with a `recovery_min_apply_delay`.
+    public boolean delaysReplay() {
+        return !applyDelay.isEmpty();
+    }
+
     public List<Problem> problems() {
         return Stream.concat(
                         all().flatMap(condition -> condition.problems().stream()),

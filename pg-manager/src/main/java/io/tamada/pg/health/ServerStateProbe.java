@@ -62,6 +62,7 @@ public final class ServerStateProbe {
     private volatile boolean asynchronousDefaults;
     private volatile boolean recoveryConflict;
     private volatile boolean bypassesGate;
+    private volatile Lsn redo = Lsn.ZERO;
 
     /// A timeline within one run of the server. After a rewind or a new clone, the same number may
     /// denote a different timeline.
@@ -137,6 +138,12 @@ public final class ServerStateProbe {
     /// Whether the last probe that was answered found replay waiting for a query.
     public boolean hasRecoveryConflict() {
         return recoveryConflict;
+    }
+
+    /// Returns the redo point of the last checkpoint or restartpoint, as of the last probe that was
+    /// answered.
+    public Lsn redo() {
+        return redo;
     }
 
     /// Returns the problem of a standby that runs without the [RestoreGate].
@@ -285,6 +292,7 @@ public final class ServerStateProbe {
                 loadedAt = facts.loadedAt();
                 asynchronousDefaults = facts.asynchronousDefaults();
                 recoveryConflict = facts.recoveryConflict();
+                redo = facts.redo();
                 bypassesGate =
                         facts.standby() && bypassesGate(instance, restoreCommand(instance, facts));
                 memory.checkpointer.sessionHas(facts.synchronousStandbyNames());

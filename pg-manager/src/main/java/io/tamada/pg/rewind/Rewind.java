@@ -3,6 +3,7 @@ package io.tamada.pg.rewind;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
@@ -11,7 +12,6 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.archive.Delivery;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.RemoteLogin;
@@ -52,7 +52,8 @@ public final class Rewind {
     private static final int FINISH_ATTEMPTS = 3_600;
 
     private static final int FETCHES_MAX = 10_000;
-    private static final Pattern MISSING_WAL = Pattern.compile("pg_(?:wal|xlog)/([0-9A-F]{24})");
+    private static final Pattern MISSING_WAL =
+            Pattern.compile("(?:pg_wal/|pg_xlog/|could not restore file \")([0-9A-F]{24})");
     private static final Set<String> FORBIDDEN =
             Set.of(
                     "target-pgdata",
@@ -112,7 +113,8 @@ public final class Rewind {
             return stopped;
         }
 
-        String unarchived = delivery.rescue(instance, true, historyOf(instance, address));
+        SourceHistory history = historyOf(instance, address);
+        String unarchived = delivery.rescue(instance, true, history);
         if (unarchived != null) {
             return new TaskResult.Failed(unarchived, true);
         }
@@ -142,7 +144,12 @@ public final class Rewind {
             readOnly.makeWritable();
             instance.intents.write(
                     Intent.of(Intent.Kind.REWIND, instance.version().majorText(), Map.of()));
-            CommandResult result = rewind(instance, source, login, restoresItself);
+            RemovedWal removed =
+                    new RemovedWal(
+                            instance,
+                            address,
+                            history == null ? TimelineHistory.EMPTY : history.history());
+            CommandResult result = rewind(instance, source, login, restoresItself, removed);
             if (result.succeeded()) {
                 writeWal(instance, address);
             }
@@ -218,7 +225,11 @@ public final class Rewind {
     }
 
     private CommandResult rewind(
-            PostgresInstance instance, Upstream source, ToolLogin login, boolean restoresItself)
+            PostgresInstance instance,
+            Upstream source,
+            ToolLogin login,
+            boolean restoresItself,
+            RemovedWal removed)
             throws InterruptedException {
         PgVersion version = instance.version();
         ArchiveCommands archive = new ArchiveCommands(instance);
@@ -256,21 +267,19 @@ public final class Rewind {
         // The rewind counts as finished only when its result is on disk.
         argv.removeIf("--no-sync"::equals);
         Command command =
-                Command.of(argv)
-                        .with(login.environment())
-                        .with("LANG", "C")
-                        .with("LC_ALL", "C")
-                        .with("PGOPTIONS", SessionOptions.of(Duration.ZERO));
+                Command.of(argv).with(login.environment()).with("LANG", "C").with("LC_ALL", "C");
         // An interrupted rewind requires a new clone. So pg_rewind keeps running if the agent
         // exits, and the next agent waits for it.
         CommandResult result = instance.writers.runToCompletion(command);
         Set<String> fetched = new HashSet<>();
-        while (!result.succeeded()
-                && !restoresItself
-                && !restore.isEmpty()
-                && fetched.size() < FETCHES_MAX) {
+        while (!result.succeeded() && fetched.size() < FETCHES_MAX) {
             Matcher m = MISSING_WAL.matcher(result.err() + "\n" + result.out());
-            if (!m.find() || !fetched.add(m.group(1)) || !archive.restore(restore, m.group(1))) {
+            if (!m.find() || !fetched.add(m.group(1))) {
+                break;
+            }
+            boolean restored =
+                    !restoresItself && !restore.isEmpty() && archive.restore(restore, m.group(1));
+            if (!restored && !removed.fetch(m.group(1))) {
                 break;
             }
             result = instance.writers.runToCompletion(command);

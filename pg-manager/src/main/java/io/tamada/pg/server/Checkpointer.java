@@ -1,6 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,8 @@ public final class Checkpointer {
     /// last empty or since this agent started.
     private volatile boolean behind = true;
 
+    private volatile boolean none;
+
     /// Records a server start: all its processes begin with these names.
     public void startsWith(String names) {
         behind = names.isEmpty();
@@ -41,9 +44,15 @@ public final class Checkpointer {
     /// Records the names that a session shows. The ordered value is not used, because any reload
     /// may be the one that applies it.
     public void sessionHas(String names) {
+        none = names.isEmpty();
         if (names.isEmpty()) {
             behind = true;
         }
+    }
+
+    /// Whether the names that a session has last shown are empty.
+    public boolean sessionHasNone() {
+        return none;
     }
 
     /// Whether commits might not yet wait for the names that a session shows.
@@ -53,16 +62,28 @@ public final class Checkpointer {
 
     /// Checks whether the checkpointer has read the names that a session shows.
     public boolean hasCaughtUp(PostgresInstance instance) throws SQLException {
-        boolean caughtUp = "t".equals(instance.sql.one(HAS_READ)) || rests(instance);
+        boolean caughtUp = hasRead(instance);
         behind = !caughtUp;
         return caughtUp;
     }
 
-    private static boolean rests(PostgresInstance instance) throws SQLException {
-        OsProcess process =
-                instance.data.version().atLeast(100_000)
-                        ? byWaitEvent(instance)
-                        : byTitle(instance);
+    /// Checks whether the checkpointer has read the configuration that a session has.
+    public static boolean hasRead(PostgresInstance instance) throws SQLException {
+        try {
+            return "t".equals(instance.sql.one(HAS_READ))
+                    || rests(
+                            instance.data.version().atLeast(100_000)
+                                    ? byWaitEvent(instance)
+                                    : byTitle(instance));
+        } catch (SQLException e) {
+            if (!Sql.isStarting(e)) {
+                throw e;
+            }
+            return rests(byTitle(instance));
+        }
+    }
+
+    private static boolean rests(@Nullable OsProcess process) {
         // If it has a child, it is waiting for archive_cleanup_command.
         return process != null && process.isSleeping() && process.children().isEmpty();
     }

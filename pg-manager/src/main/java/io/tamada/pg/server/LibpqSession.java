@@ -131,7 +131,9 @@ public final class LibpqSession implements RemoteSession {
                                         "--command=" + statement));
         if (!physical) {
             command =
-                    command.with("PGOPTIONS", SessionOptions.of(target.statementTimeout()))
+                    command.with(
+                                    "PGOPTIONS",
+                                    SessionOptions.of(target.statementTimeout()) + target.options())
                             .with("PGCLIENTENCODING", "UTF8");
         }
         try {

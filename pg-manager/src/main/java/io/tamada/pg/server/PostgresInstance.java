@@ -8,6 +8,7 @@ import io.tamada.pg.process.DataWriters;
 import io.tamada.pg.process.HostException;
 import io.tamada.pg.process.Mounts;
 import io.tamada.pg.process.OwnUser;
+import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of the local server and the components derived from them. Replaced as a whole when
@@ -185,7 +187,11 @@ public final class PostgresInstance {
 
     /// Returns the connection target for the local server's current address.
     public Sql.Target local() {
-        return target(localAddress(settings.useUnixSocket), settings.superuser, settings.database);
+        return local(settings.useUnixSocket);
+    }
+
+    public Sql.Target local(boolean overSocket) {
+        return target(localAddress(overSocket), true, settings.superuser, settings.database);
     }
 
     /// Returns the running server's address. The configured one may be pending a restart.
@@ -223,15 +229,31 @@ public final class PostgresInstance {
 
     /// Returns the connection target for another server.
     public Sql.Target target(ServerAddress address, Credentials role, String database) {
+        return target(address, false, role, database);
+    }
+
+    private Sql.Target target(
+            ServerAddress address, boolean isLocal, Credentials role, String database) {
         return new Sql.Target(
                 address,
+                isLocal,
                 database,
                 role,
                 "Tamada " + settings.name,
                 Sql.Replication.NO,
                 false,
                 ANSWER_TIMEOUT,
-                STATEMENT_TIMEOUT);
+                STATEMENT_TIMEOUT,
+                SessionOptions.againstTriggers(data.version().number(), isSuperuser(role)));
+    }
+
+    /// Returns `PGOPTIONS` for a PostgreSQL tool that logs in with this role.
+    public String toolOptions(Credentials role) {
+        return SessionOptions.ofTool(data.version().number(), isSuperuser(role));
+    }
+
+    private boolean isSuperuser(Credentials role) {
+        return Objects.equals(role.username(), settings.superuser.username());
     }
 
     /// Returns the status in the PID file: `starting`, `stopping`, `ready` or `standby`. Before

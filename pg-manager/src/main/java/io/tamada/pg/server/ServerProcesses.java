@@ -16,6 +16,9 @@ public final class ServerProcesses {
     private static final Pattern CHECKPOINTER = Pattern.compile(": checkpointer( |$)");
     private static final Pattern ARCHIVER = Pattern.compile(": archiver( |$)");
     private static final Pattern IDLE_RECEIVER = Pattern.compile(": wal ?receiver(?!.*streaming)");
+    private static final Pattern RECEIVER = Pattern.compile(": wal ?receiver");
+    private static final Pattern BYSTANDER =
+            Pattern.compile(": (logger|archiver|stats collector)( |$)");
     private static final Pattern SENDER = Pattern.compile(": wal ?sender ");
 
     /// Matches the word after the client address in a backend's title.
@@ -30,11 +33,19 @@ public final class ServerProcesses {
 
     /// The startup process, without a scan of all processes; null if it was not found this time.
     public static @Nullable OsProcess listedStartup(PostgresInstance instance) {
+        return listed(instance, STARTUP);
+    }
+
+    static @Nullable OsProcess listedReceiver(PostgresInstance instance) {
+        return listed(instance, RECEIVER);
+    }
+
+    private static @Nullable OsProcess listed(PostgresInstance instance, Pattern title) {
         Postmaster.Running running = instance.postmaster.find();
         return running == null
                 ? null
                 : running.process().listedChildren().stream()
-                        .filter(child -> STARTUP.matcher(child.title()).find())
+                        .filter(child -> title.matcher(child.title()).find())
                         .findFirst()
                         .orElse(null);
     }
@@ -73,9 +84,27 @@ public final class ServerProcesses {
         return all;
     }
 
-    /// Whether this is the backend of a client that is logging in.
-    public static boolean isAuthenticating(OsProcess process) {
-        return clientState(process).equals("authentication");
+    /// Whether this is the backend of a client that is being authenticated, or waits for a lock
+    /// before its session begins.
+    public static boolean isLoginWaiting(OsProcess process) {
+        return clientState(process).equals("authentication") || isLoginLockedOut(process);
+    }
+
+    /// Whether this is the backend of a client that waits for a lock before its session begins.
+    public static boolean isLoginLockedOut(OsProcess process) {
+        return Set.of("authentication", "startup").contains(clientState(process))
+                && process.title().strip().endsWith(" waiting");
+    }
+
+    /// Returns the processes for which a shutdown waits from its start. The postmaster and the
+    /// logger also work for each client that is refused.
+    public static List<OsProcess> awaitedByShutdown(PostgresInstance instance) {
+        Postmaster.Running running = instance.postmaster.find();
+        return running == null
+                ? List.of()
+                : running.process().children().stream()
+                        .filter(child -> !BYSTANDER.matcher(child.title()).find())
+                        .toList();
     }
 
     /// Whether this is the backend of a client or a standby that has logged in.

@@ -13,6 +13,7 @@ public final class ServerRuntimeState {
     public final DataCreation creation = new DataCreation();
     public final TaskProblems taskProblems = new TaskProblems();
     public final Checkpointer checkpointer = new Checkpointer();
+    public final ClosedStandby closed = new ClosedStandby();
     public final Fences fences = new Fences();
     public final HostFaults hostFaults = new HostFaults();
 }

@@ -35,18 +35,8 @@ public final class SourceCheck {
 
     /// Returns the connection target for the rewind role.
     public static Sql.Target target(PostgresInstance instance, ServerAddress address) {
-        Sql.Target target =
-                instance.target(address, instance.rewindRole(), instance.settings.database);
-        boolean several = address.host().contains(",");
-        return new Sql.Target(
-                target.address(),
-                target.database(),
-                target.role(),
-                target.applicationName(),
-                Sql.Replication.NO,
-                several,
-                target.answerTimeout(),
-                target.statementTimeout());
+        return instance.target(address, instance.rewindRole(), instance.settings.database)
+                .writable();
     }
 
     /// Checks that the member from which a task copies is still at its address.
@@ -172,12 +162,21 @@ public final class SourceCheck {
             throws SQLException, InterruptedException {
         Duration timeout = Duration.ofMinutes(30);
         if (like instanceof DriverSession) {
-            return Checkpoint.run(target(instance, address), timeout, () -> false);
+            return Checkpoint.run(target(instance, address), timeout, () -> !responds(like));
         }
         try (RemoteSession session =
                 LibpqSession.open(instance, target(instance, address).withTimeout(timeout))) {
             session.rows("CHECKPOINT");
             return true;
+        }
+    }
+
+    /// A session that waits for a result does not notice that the host is lost.
+    private static boolean responds(RemoteSession session) {
+        try {
+            return session.one("SELECT 1") != null;
+        } catch (SQLException _) {
+            return false;
         }
     }
 }

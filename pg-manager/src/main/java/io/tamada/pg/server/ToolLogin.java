@@ -34,14 +34,29 @@ public final class ToolLogin implements AutoCloseable {
         this.conninfo = conninfo;
     }
 
+    /// Returns the login of one of PostgreSQL's programs.
     public static ToolLogin to(
             PostgresInstance instance, ServerAddress address, Credentials role, String database)
             throws IOException, InterruptedException {
+        ToolLogin login =
+                of(instance, address, role, ConnInfo.to(address, role, database).withKeepalives());
+        login.environment.put("PGOPTIONS", instance.toolOptions(role));
+        return login;
+    }
+
+    /// Returns the login of a user's script, which gets the connection string that Patroni would
+    /// pass.
+    public static ToolLogin forScript(
+            PostgresInstance instance, ServerAddress address, Credentials role, String database)
+            throws IOException, InterruptedException {
+        return of(instance, address, role, ConnInfo.to(address, role, database));
+    }
+
+    private static ToolLogin of(
+            PostgresInstance instance, ServerAddress address, Credentials role, ConnInfo given)
+            throws IOException, InterruptedException {
         Path directory = ScratchDirectory.create("tamada-");
-        ConnInfo info =
-                ConnInfo.to(address, role, database)
-                        .put("application_name", PROGRAM)
-                        .without("sslpassword");
+        ConnInfo info = given.put("application_name", PROGRAM).without("sslpassword");
         // The tool may run in another working directory.
         role.tls()
                 .forEach((key, value) -> {

@@ -280,6 +280,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
             boolean passfile) {
         ConnInfo info =
                 ConnInfo.to(source, settings.replication, settings.database)
+                        .withKeepalives()
                         .put("application_name", settings.name.value())
                         .putIfAbsent("sslmode", "prefer")
                         .putIfAbsent("gssencmode", "prefer")

@@ -189,7 +189,10 @@ public final class ReplicationSlots {
 
         private void dropIfWrong(String name, SlotFacts slot) {
             SlotPlan.Wanted wanted = plan.wanted().get(name);
-
+            if (wanted == null && plan.absent().contains(name) && !plan.keepUnknown()) {
+                giveWay(name, slot);
+                return;
+            }
             // A declared slot that the leader lacks may be the only copy.
             boolean onlyCopy = wanted != null && !canAppear(wanted);
             boolean leftover = plan.cleanXmin() && slot.isLeftover(standby) && !onlyCopy;
@@ -211,6 +214,18 @@ public final class ReplicationSlots {
                 }
             } else if (why != null && wanted != null && !matches(wanted.definition(), slot)) {
                 problems.add(name + " is in use, but " + why);
+            }
+        }
+
+        /// A slot is free only when its WAL sender has exited, so the next pass drops that one.
+        private void giveWay(String name, SlotFacts slot) {
+            if (slot.active()) {
+                did(
+                        "could not end the WAL sender of " + name,
+                        "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = "
+                                + Sql.literal(name));
+            } else {
+                drop(name, "its member does not use it, and its WAL is about to fill the disk");
             }
         }
 

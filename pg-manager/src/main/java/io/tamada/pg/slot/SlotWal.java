@@ -11,21 +11,15 @@ import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.WalSegment;
+import io.tamada.pg.wal.RemoteWal;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 
 /// Fetches the WAL that a copied logical slot needs and the standby lacks. The slot's consumer may
@@ -37,7 +31,6 @@ public final class SlotWal implements AutoCloseable {
 
     private static final String SUFFIX = ".slot-copy";
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
-    private static final int CHUNK_BYTES = 1 << 20;
 
     private final PostgresInstance instance;
     private final ServerAddress source;
@@ -57,7 +50,12 @@ public final class SlotWal implements AutoCloseable {
                 RemoteLogin.open(
                         instance, SourceCheck.target(instance, source).withTimeout(READ_TIMEOUT))) {
             for (Map.Entry<String, WalSegment> file : fitting(missing(connection)).entrySet()) {
-                download(connection, file.getKey(), file.getValue().size());
+                RemoteWal.download(
+                        connection,
+                        file.getKey(),
+                        file.getValue().size(),
+                        instance.data,
+                        staged(file.getKey()));
             }
         }
     }
@@ -90,11 +88,8 @@ public final class SlotWal implements AutoCloseable {
         Lsn redo =
                 Lsn.parse(
                         control.values().getOrDefault("Latest checkpoint's REDO location", "0/0"));
-        String names =
-                connection.one(
-                        "SELECT string_agg(name, ',') FROM pg_ls_dir('pg_wal', false, false) name");
         Map<String, WalSegment> missing = new TreeMap<>();
-        for (String name : String.valueOf(names).split(",", -1)) {
+        for (String name : RemoteWal.names(connection)) {
             WalSegment segment = WalSegment.parse(name, control.segmentSize());
             boolean needed =
                     segment != null && segment.end().isAfter(from) && !segment.end().isAfter(redo);
@@ -107,43 +102,13 @@ public final class SlotWal implements AutoCloseable {
         return missing;
     }
 
-    private void download(RemoteSession connection, String name, long size)
-            throws IOException, SQLException {
-        Set<StandardOpenOption> options =
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        try (FileChannel file =
-                FileChannel.open(
-                        staged(name),
-                        options,
-                        PosixFilePermissions.asFileAttribute(
-                                DurableFiles.permissionsIn(instance.data.root())))) {
-            for (long offset = 0; offset < size; offset += CHUNK_BYTES) {
-                String read =
-                        String.format(
-                                Locale.ROOT,
-                                "SELECT pg_read_binary_file('pg_wal/%s', %d, %d, false)",
-                                name,
-                                offset,
-                                CHUNK_BYTES);
-                ByteBuffer chunk = ByteBuffer.wrap(connection.row(read).bytes(0));
-                while (chunk.hasRemaining()) {
-                    file.write(chunk);
-                }
-            }
-            file.force(true);
-        }
-    }
-
     private Path staged(String name) {
         return directory.resolve(name + SUFFIX);
     }
 
-    /// Installs the files and marks them as archived, because the leader archives them.
     void install() throws IOException {
         for (Path file : stagedFiles()) {
-            String name = file.getFileName().toString().replace(SUFFIX, "");
-            Files.write(directory.resolve("archive_status").resolve(name + ".done"), new byte[0]);
-            Files.move(file, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            RemoteWal.install(file, file.getFileName().toString().replace(SUFFIX, ""));
         }
         DurableFiles.sync(directory);
     }

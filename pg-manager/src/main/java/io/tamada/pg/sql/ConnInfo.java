@@ -32,20 +32,37 @@ public final class ConnInfo {
                     "gssencmode",
                     "channel_binding",
                     "target_session_attrs",
-                    "sslnegotiation");
+                    "sslnegotiation",
+                    "connect_timeout",
+                    "keepalives_idle",
+                    "keepalives_interval",
+                    "keepalives_count",
+                    "tcp_user_timeout");
 
     /// Keys that older client libraries reject, with the first version that accepts them.
     private static final Map<String, Integer> SINCE =
             Map.of(
-                    "passfile", 100_000,
-                    "target_session_attrs", 100_000,
-                    "gssencmode", 120_000,
-                    "channel_binding", 130_000,
-                    "sslpassword", 130_000,
-                    "sslcrldir", 140_000,
-                    "sslnegotiation", 170_000);
+                    "passfile",
+                    100_000,
+                    "target_session_attrs",
+                    100_000,
+                    "gssencmode",
+                    120_000,
+                    "tcp_user_timeout",
+                    120_000,
+                    "channel_binding",
+                    130_000,
+                    "sslpassword",
+                    130_000,
+                    "sslcrldir",
+                    140_000,
+                    "sslnegotiation",
+                    170_000);
 
     private static final Pattern PAIR = Pattern.compile("(\\w+)=((?:\\\\.|[^ \\\\])*+)");
+
+    private static final Pattern KEEPALIVES =
+            Pattern.compile("( (connect_timeout|keepalives_[a-z]+|tcp_user_timeout)=\\d+)+$");
 
     private final Map<String, String> pairs = new LinkedHashMap<>();
 
@@ -67,6 +84,22 @@ public final class ConnInfo {
             pairs.put(key, value);
         }
         return this;
+    }
+
+    /// Ends the connection when the other host has not responded for 30 s. The kernel's default for
+    /// one that only waits is more than two hours.
+    public ConnInfo withKeepalives() {
+        return put("connect_timeout", "30")
+                .put("keepalives_idle", "10")
+                .put("keepalives_interval", "5")
+                .put("keepalives_count", "4")
+                .put("tcp_user_timeout", "30000");
+    }
+
+    /// Returns a string without what [#withKeepalives] adds, as Patroni and earlier releases write
+    /// it.
+    public static String withoutKeepalives(String text) {
+        return KEEPALIVES.matcher(text).replaceFirst("");
     }
 
     public ConnInfo without(String key) {

@@ -8,7 +8,7 @@ public final class OldNames {
 
     private static final Pattern WAL = Pattern.compile("\\b(pg_(?:[a-z]+_)*)wal([a-z_]*\\()");
     private static final Pattern FUNCTION = Pattern.compile("\\b(pg_[a-z_]+)_lsn\\(");
-    private static final Pattern COLUMN = Pattern.compile("\\b(write|flush|replay)_lsn::");
+    private static final Pattern COLUMN = Pattern.compile("\\b(write|flush|replay|redo)_lsn::");
 
     private OldNames() {}
 

@@ -41,57 +41,83 @@ public final class Sql {
                     "channel_binding", "channelBinding",
                     "sslnegotiation", "sslNegotiation");
 
+    private static final PendingLogins LOGINS = new PendingLogins();
+
     private Sql() {}
 
     /// The address, role and timeouts of a connection.
     ///
     /// @param readWriteOnly whether to select, among several hosts, the one that accepts writes
     /// @param statementTimeout zero for none
+    /// @param options those that depend on the version and the role
     public record Target(
             ServerAddress address,
+            boolean isLocal,
             String database,
             Credentials role,
             String applicationName,
             Replication replication,
             boolean readWriteOnly,
             Duration answerTimeout,
-            Duration statementTimeout) {
+            Duration statementTimeout,
+            String options) {
 
         public Target replicating(Replication value) {
             return new Target(
                     address,
+                    isLocal,
                     database,
                     role,
                     applicationName,
                     value,
                     readWriteOnly,
                     answerTimeout,
-                    statementTimeout);
+                    statementTimeout,
+                    options);
         }
 
         public Target into(String otherDatabase) {
             return new Target(
                     address,
+                    isLocal,
                     otherDatabase,
                     role,
                     applicationName,
                     replication,
                     readWriteOnly,
                     answerTimeout,
-                    statementTimeout);
+                    statementTimeout,
+                    options);
         }
 
         /// Returns this target with the given response timeout and no statement timeout.
         public Target withTimeout(Duration atMost) {
             return new Target(
                     address,
+                    isLocal,
                     database,
                     role,
                     applicationName,
                     replication,
                     readWriteOnly,
                     atMost,
-                    Duration.ZERO);
+                    Duration.ZERO,
+                    options);
+        }
+
+        /// Returns this target for the one of several hosts that accepts writes.
+        public Target writable() {
+            return new Target(
+                    address,
+                    isLocal,
+                    database,
+                    role,
+                    applicationName,
+                    replication,
+                    address.host().contains(","),
+                    answerTimeout,
+                    statementTimeout,
+                    options);
         }
     }
 
@@ -104,7 +130,13 @@ public final class Sql {
     }
 
     public static Connection open(Target target) throws SQLException {
-        return open(target, new Properties());
+        return open(target, new Properties(), 0);
+    }
+
+    /// Opens a connection even if one earlier login is still unanswered, whose backend may be the
+    /// only one that is stuck.
+    public static Connection openSecond(Target target) throws SQLException {
+        return open(target, new Properties(), 1);
     }
 
     /// Fails if the server admits nobody now: it does not respond, is starting or stopping, or is
@@ -113,7 +145,7 @@ public final class Sql {
         Properties p = new Properties();
         p.setProperty("requireAuth", "none");
         try {
-            open(target, p).close();
+            open(target, p, 0).close();
         } catch (SQLException e) {
             if (isUnanswered(e) || isStarting(e) || isFull(e)) {
                 throw e;
@@ -121,7 +153,7 @@ public final class Sql {
         }
     }
 
-    private static Connection open(Target target, Properties p) throws SQLException {
+    private static Connection open(Target target, Properties p, int beside) throws SQLException {
 
         p.setProperty("user", target.role().usernameOrSystemUser());
         if (target.role().password() != null) {
@@ -139,13 +171,10 @@ public final class Sql {
                         p.setProperty(driverName, value);
                     }
                 });
-        String seconds =
-                Long.toString(Math.max(1, target.answerTimeout().plusMillis(999).toSeconds()));
-        String connectSeconds =
-                Long.toString(Math.clamp(target.answerTimeout().plusMillis(999).toSeconds(), 1, 5));
-        p.setProperty("connectTimeout", connectSeconds);
-        p.setProperty("loginTimeout", connectSeconds);
-        p.setProperty("socketTimeout", seconds);
+        long seconds = Math.max(1, target.answerTimeout().plusMillis(999).toSeconds());
+        long connectSeconds = Math.min(seconds, 5);
+        p.setProperty("connectTimeout", Long.toString(connectSeconds));
+        p.setProperty("loginTimeout", "0");
         p.setProperty("tcpKeepAlive", "true");
         p.setProperty("ApplicationName", target.applicationName());
         p.setProperty("preferQueryMode", "simple");
@@ -160,28 +189,39 @@ public final class Sql {
             case DATABASE -> p.setProperty("replication", "database");
         }
         if (target.replication() != Replication.PHYSICAL) {
-            p.setProperty("options", SessionOptions.of(target.statementTimeout()));
+            p.setProperty(
+                    "options", SessionOptions.of(target.statementTimeout()) + target.options());
         }
-        Connection connection = DriverLogin.connect(url(target, p), p);
-        if (target.replication() != Replication.PHYSICAL) {
-            disableNewerTimeouts(connection);
+        Connection connection =
+                LOGINS.open(
+                        target,
+                        Duration.ofSeconds(connectSeconds),
+                        beside,
+                        atMost -> {
+                            p.setProperty("socketTimeout", Long.toString(atMost.toSeconds()));
+                            return DriverLogin.connect(url(target, p), p);
+                        });
+        try {
+            connection.setNetworkTimeout(
+                    Runnable::run, Math.clamp(seconds * 1000, 1, Integer.MAX_VALUE));
+            if (target.replication() != Replication.PHYSICAL) {
+                disableNewerTimeouts(connection);
+            }
+            return connection;
+        } catch (SQLException e) {
+            abort(connection);
+            throw e;
         }
-        return connection;
     }
 
     /// Earlier versions would refuse these as connection options.
     private static void disableNewerTimeouts(Connection connection) throws SQLException {
-        try {
-            int major = connection.getMetaData().getDatabaseMajorVersion();
-            if (major >= 14) {
-                execute(
-                        connection,
-                        "SET idle_session_timeout = 0"
-                                + (major >= 17 ? "; SET transaction_timeout = 0" : ""));
-            }
-        } catch (SQLException e) {
-            abort(connection);
-            throw e;
+        int major = connection.getMetaData().getDatabaseMajorVersion();
+        if (major >= 14) {
+            execute(
+                    connection,
+                    "SET idle_session_timeout = 0"
+                            + (major >= 17 ? "; SET transaction_timeout = 0" : ""));
         }
     }
 
@@ -253,7 +293,7 @@ public final class Sql {
         return "57P03".equals(e.getSQLState());
     }
 
-    /// The driver's `loginTimeout` has passed. It has no SQLSTATE of its own.
+    /// The login has timed out. That has no SQLSTATE of its own.
     public static boolean isLoginTimeout(SQLException e) {
         return GT.tr("Connection attempt timed out.").equals(e.getMessage());
     }

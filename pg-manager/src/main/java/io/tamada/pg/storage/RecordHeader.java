@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL 9.5.
 record RecordHeader(Lsn previous, boolean isShutdownCheckpoint, boolean isSwitch) {
 
-    private static final int PREVIOUS = 8;
+    static final int PREVIOUS = 8;
     private static final int INFO = 16;
     private static final int MANAGER = 17;
-    private static final int CHECKSUM = 20;
-    private static final int BYTES = 24;
+    static final int CHECKSUM = 20;
+    static final int BYTES = 24;
     private static final int RECORD_BYTES_MAX = 256;
 
     private static final int XLOG = 0;
@@ -42,14 +42,18 @@ record RecordHeader(Lsn previous, boolean isShutdownCheckpoint, boolean isSwitch
             if ((int) sum.getValue() != bytes.getInt(CHECKSUM)) {
                 return null;
             }
-            boolean xlog = bytes.get(MANAGER) == XLOG;
-            int kind = bytes.get(INFO) & 0xF0;
-            return new RecordHeader(
-                    Lsn.of(bytes.getLong(PREVIOUS)),
-                    xlog && kind == CHECKPOINT_SHUTDOWN,
-                    xlog && kind == SWITCH);
+            return of(bytes);
         } catch (IOException _) {
             return null;
         }
+    }
+
+    static RecordHeader of(ByteBuffer bytes) {
+        boolean xlog = bytes.get(MANAGER) == XLOG;
+        int kind = bytes.get(INFO) & 0xF0;
+        return new RecordHeader(
+                Lsn.of(bytes.getLong(PREVIOUS)),
+                xlog && kind == CHECKPOINT_SHUTDOWN,
+                xlog && kind == SWITCH);
     }
 }

@@ -17,6 +17,7 @@ import io.tamada.pg.process.Job;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRuntimeState;
@@ -175,7 +176,7 @@ public final class Promotion {
             while (inRecovery(instance)) {
                 wait.enforce();
                 if (conflicts.hasPassed() && instance.data.version().atLeast(100_000)) {
-                    instance.sql.execute(ConflictingQueries.END);
+                    endConflicts(instance);
                     conflicts = Deadline.after(time, CONFLICT_WAIT);
                 }
                 if (meter.hasStalledFor(timeout)) {
@@ -210,7 +211,31 @@ public final class Promotion {
     }
 
     private static boolean inRecovery(PostgresInstance instance) throws SQLException {
-        return !"f".equals(instance.sql.one("SELECT pg_is_in_recovery()"));
+        try {
+            return !"f".equals(instance.sql.one("SELECT pg_is_in_recovery()"));
+        } catch (SQLException e) {
+            if (refusesQueries(instance, e)) {
+                return true;
+            }
+            throw e;
+        }
+    }
+
+    private static void endConflicts(PostgresInstance instance) throws SQLException {
+        try {
+            instance.sql.execute(ConflictingQueries.END);
+        } catch (SQLException e) {
+            if (!refusesQueries(instance, e)) {
+                throw e;
+            }
+        }
+    }
+
+    /// A [io.tamada.pg.server.ClosedStandby] accepts its first connection as a primary. A server
+    /// that shuts down gives the same error.
+    private static boolean refusesQueries(PostgresInstance instance, SQLException e) {
+        Postmaster.Running running = Sql.isStarting(e) ? instance.postmaster.find() : null;
+        return running != null && !running.file().status().equals("stopping");
     }
 
     private static TaskResult.@Nullable Failed prePromote(

@@ -42,6 +42,7 @@ public final class ServerStart {
 
     private static final System.Logger LOG = System.getLogger(ServerStart.class.getName());
     private static final Duration POLL = Duration.ofMillis(10);
+    private static final Duration EXAMINE = Duration.ofSeconds(1);
 
     private final TimeSource time;
     private final ServerRuntimeState memory;
@@ -243,6 +244,7 @@ public final class ServerStart {
     private TaskResult awaitReady(
             PostgresInstance instance, OsProcess process, @Nullable ServerLog log, Deadline by)
             throws InterruptedException {
+        Deadline examine = Deadline.after(time, EXAMINE);
         while (true) {
             if (!process.isAlive()) {
                 return died(log);
@@ -256,6 +258,12 @@ public final class ServerStart {
             }
             if (by.hasPassed()) {
                 return new TaskResult.StillStarting();
+            }
+            if (examine.hasPassed() && !memory.creation.isBootstrapping()) {
+                if (memory.closed.examine(instance, time.nanos()) != null) {
+                    return new TaskResult.StillStarting();
+                }
+                examine = Deadline.after(time, EXAMINE);
             }
             Thread.sleep(POLL);
         }

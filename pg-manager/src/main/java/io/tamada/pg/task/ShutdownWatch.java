@@ -18,8 +18,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -61,6 +63,7 @@ final class ShutdownWatch {
     private final Duration senderGrace;
 
     private final Set<String> disconnected = new TreeSet<>();
+    private @Nullable List<OsProcess> lastAwaited;
     private @Nullable Deadline receiverUntil;
     private boolean consumersTerminated;
     private boolean blockersTerminated;
@@ -78,13 +81,25 @@ final class ShutdownWatch {
         receiverUntil = Deadline.after(time, IDLE_RECEIVER);
         logicalSlots = logicalSlots(instance);
 
-        meter =
-                ProgressMeter.ofDisk(
-                        time,
-                        () ->
-                                ServerProcesses.all(instance).stream()
-                                        .filter(p -> !logicalSlots.containsKey(p.pid()))
-                                        .toList());
+        meter = ProgressMeter.ofDisk(time, this::awaited);
+    }
+
+    /// Returns the processes that the shutdown waits for now. Those of refused clients are gone by
+    /// the next sample, and the archiver is the last to be waited for.
+    private List<OsProcess> awaited() {
+        List<OsProcess> now = ServerProcesses.awaitedByShutdown(instance);
+        List<OsProcess> before = Objects.requireNonNullElse(lastAwaited, now);
+        lastAwaited = now;
+        Set<OsProcess> awaited = new HashSet<>(now);
+        awaited.retainAll(new HashSet<>(before));
+        awaited.removeIf(process -> logicalSlots.containsKey(process.pid()));
+        if (archiverUntil != null || instance.data.hasRecoverySignal()) {
+            awaited.addAll(ServerProcesses.withDescendants(ServerProcesses.archiver(instance)));
+        }
+        // With the commands that they run.
+        awaited.addAll(ServerProcesses.startup(instance));
+        awaited.addAll(ServerProcesses.checkpointer(instance));
+        return List.copyOf(awaited);
     }
 
     /// How long a shutdown, or the checkpoint before it, may make no progress at all.

@@ -9,6 +9,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;
+import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.storage.RestoreGate;
@@ -138,7 +139,7 @@ public final class TargetTimeline {
     /// @param skipped the timelines after the standby's own
     /// @return whether it must be restarted first
     public boolean pinForPromotion(PostgresInstance instance, List<Timeline> skipped)
-            throws SQLException {
+            throws SQLException, InterruptedException {
         HistoryFiles files = new HistoryFiles(instance.data);
         int own = skipped.isEmpty() ? 0 : skipped.getFirst().value() - 1;
         List<Lsn> forks =
@@ -149,10 +150,9 @@ public final class TargetTimeline {
             return false;
         }
         Lsn end =
-                Lsn.parse(
-                        String.valueOf(
-                                instance.sql.one(
-                                        "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())")));
+                ClosedStandby.position(
+                        instance,
+                        "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())");
         boolean lacksWal = forks.stream().anyMatch(end::isBefore);
         nextStart.set(lacksWal ? own : 0);
         return lacksWal;

@@ -2,6 +2,7 @@ package io.tamada.pg.upgrade;
 
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ToolLogin;
 import io.tamada.pg.sql.ServerAddress;
@@ -90,6 +91,8 @@ final class PgUpgrade {
                             + (instance.data.version().atLeast(150_000)
                                     ? " -c archive_library="
                                     : "");
+            String noTriggers =
+                    SessionOptions.againstTriggers(instance.data.version().number(), true);
             run(
                     command(
                             directory,
@@ -102,9 +105,10 @@ final class PgUpgrade {
                                     + " -c hba_file="
                                     + hba
                                     + noArchiver
+                                    + noTriggers
                                     + " -c max_logical_replication_workers=0 "
                                     + NO_WORKERS,
-                            "--new-options=" + NO_WORKERS));
+                            "--new-options=" + NO_WORKERS + noTriggers));
         } finally {
             Trees.delete(directory);
         }

@@ -1,12 +1,10 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ToolLogin;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +65,7 @@ record Statistics(PostgresInstance instance) {
                             .with(login.environment())
                             .with(
                                     "PGOPTIONS",
-                                    SessionOptions.of(Duration.ZERO)
+                                    instance.toolOptions(local.role())
                                             + " -c synchronous_commit=local"));
         }
     }

@@ -1,0 +1,97 @@
+package io.tamada.pg.rewind;
+
+import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
+import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.sql.RemoteSession;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.storage.WalSegment;
+import io.tamada.pg.timeline.HistoryFiles;
+import io.tamada.pg.wal.RemoteWal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+
+/// Gets back from the source the WAL that `pg_rewind` reads and this server has removed.
+///
+/// `pg_rewind` reads backwards from the fork to the last shared checkpoint. Any checkpoint after
+/// the fork removes that WAL, also the one of a shutdown. The source retains it in this member's
+/// slot.
+final class RemovedWal {
+    private static final System.Logger LOG = System.getLogger(RemovedWal.class.getName());
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+    private final PostgresInstance instance;
+    private final ServerAddress source;
+    private final TimelineHistory history;
+
+    /// How far back the checkpoint is remains unknown, and each attempt reads all of the way again.
+    /// So the number doubles.
+    private long batch = 1;
+
+    /// @param history that of the source
+    RemovedWal(PostgresInstance instance, ServerAddress source, TimelineHistory history) {
+        this.instance = instance;
+        this.source = source;
+        this.history = history;
+    }
+
+    /// Fetches a segment and some before it.
+    ///
+    /// @return whether that segment is there now
+    boolean fetch(String wanted) {
+        Path directory = instance.data.walDirectory();
+        if (Files.exists(directory.resolve(wanted))) {
+            // The failure has another cause.
+            return false;
+        }
+        long size = new HistoryFiles(instance.data).segmentSize();
+        try (RemoteSession session =
+                RemoteLogin.open(
+                        instance, SourceCheck.target(instance, source).withTimeout(READ_TIMEOUT))) {
+            List<String> names =
+                    RemoteWal.names(session).stream()
+                            .filter(name -> name.compareTo(wanted) <= 0 && isShared(name, size))
+                            .filter(name -> !Files.exists(directory.resolve(name)))
+                            .sorted(Comparator.reverseOrder())
+                            .limit(batch)
+                            .toList();
+            if (!names.contains(wanted)) {
+                return false;
+            }
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "Fetching the WAL from {0} to {1} for pg_rewind",
+                    names.getLast(),
+                    wanted);
+            Path download = directory.resolve("tamada.download");
+            for (String name : names) {
+                RemoteWal.download(session, name, size, instance.data, download);
+                RemoteWal.install(download, name);
+            }
+            batch *= 2;
+        } catch (SQLException | IOException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not fetch WAL for pg_rewind: {0}",
+                    Errors.text(e));
+        }
+        return Files.exists(directory.resolve(wanted));
+    }
+
+    /// The segment with the fork has other WAL on the source.
+    private boolean isShared(String name, long size) {
+        WalSegment segment = WalSegment.parse(name, size);
+        return segment != null
+                && history.switches().stream()
+                        .anyMatch(end ->
+                                end.parent().equals(segment.timeline())
+                                        && !segment.end().isAfter(end.at()));
+    }
+}

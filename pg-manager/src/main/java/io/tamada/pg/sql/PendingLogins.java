@@ -1,0 +1,138 @@
+package io.tamada.pg.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.util.GT;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.PSQLState;
+
+/// Keeps logins that have timed out from piling up.
+///
+/// A backend that waits for a lock during its start has no timeout, and does not notice a closed
+/// socket. It occupies a connection slot all the same. So the login stays open until the server
+/// answers, and the next one of its kind waits for that.
+final class PendingLogins {
+    /// A host that is lost never answers. Each further wait for the same server is twice as long.
+    private static final Duration REMOTE_WAIT = Duration.ofMinutes(1);
+
+    private static final int DOUBLINGS_MAX = 10;
+
+    interface Login {
+        /// @param atMost how long to wait for the server; zero for as long as it keeps the
+        ///   connection
+        Connection open(Duration atMost) throws SQLException;
+    }
+
+    private record Kind(
+            ServerAddress address,
+            String database,
+            @Nullable String user,
+            Sql.Replication replication) {}
+
+    /// The logins of one kind that have timed out since the last one that succeeded.
+    private final Map<Kind, List<CompletableFuture<Connection>>> overdue = new HashMap<>();
+
+    /// @param beside how many overdue logins of its kind this one does not wait for
+    Connection open(Sql.Target target, Duration timeout, int beside, Login login)
+            throws SQLException {
+        Kind kind =
+                new Kind(
+                        target.address(),
+                        target.database(),
+                        target.role().username(),
+                        target.replication());
+        long end = System.nanoTime() + timeout.toNanos();
+        List<CompletableFuture<Connection>> earlier = overdue(kind);
+        CompletableFuture<Connection> attempt = null;
+        try {
+            var open =
+                    earlier.stream()
+                            .filter(other -> !other.isDone())
+                            .toArray(CompletableFuture<?>[]::new);
+            if (open.length > beside) {
+                CompletableFuture.anyOf(open)
+                        .handle((_, _) -> true)
+                        .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            }
+            attempt =
+                    begin(
+                            kind,
+                            login,
+                            target.isLocal()
+                                    ? Duration.ZERO
+                                    : REMOTE_WAIT.multipliedBy(
+                                            1L << Math.min(earlier.size(), DOUBLINGS_MAX)));
+            return attempt.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException _) {
+            abandon(kind, attempt);
+            throw new PSQLException(
+                    GT.tr("Connection attempt timed out."), PSQLState.CONNECTION_UNABLE_TO_CONNECT);
+        } catch (InterruptedException e) {
+            abandon(kind, attempt);
+            Thread.currentThread().interrupt();
+            throw new SQLException("interrupted", e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof SQLException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    private CompletableFuture<Connection> begin(Kind kind, Login login, Duration atMost) {
+        CompletableFuture<Connection> attempt = new CompletableFuture<>();
+        long begun = System.nanoTime();
+        // A name lookup blocks its thread.
+        Thread.ofPlatform()
+                .daemon()
+                .name("login")
+                .start(() -> {
+                    try {
+                        Connection connection = login.open(atMost);
+                        succeeded(kind);
+                        attempt.complete(connection);
+                    } catch (SQLException e) {
+                        attempt.completeExceptionally(e);
+                        if (!Sql.isTimeout(e) || System.nanoTime() - begun < atMost.toNanos()) {
+                            forget(kind, attempt);
+                        }
+                    } catch (RuntimeException | Error e) {
+                        attempt.completeExceptionally(e);
+                    }
+                });
+        return attempt;
+    }
+
+    private synchronized List<CompletableFuture<Connection>> overdue(Kind kind) {
+        return List.copyOf(overdue.getOrDefault(kind, List.of()));
+    }
+
+    private synchronized void succeeded(Kind kind) {
+        overdue.remove(kind);
+    }
+
+    /// The login has left no backend behind.
+    private synchronized void forget(Kind kind, CompletableFuture<Connection> attempt) {
+        overdue.computeIfPresent(
+                kind, (_, all) -> all.remove(attempt) && all.isEmpty() ? null : all);
+    }
+
+    private synchronized void abandon(Kind kind, @Nullable CompletableFuture<Connection> attempt) {
+        if (attempt != null) {
+            if (!attempt.isDone()) {
+                overdue.computeIfAbsent(kind, _ -> new ArrayList<>()).add(attempt);
+            }
+            var _ = attempt.thenAccept(Sql::closeQuietly);
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package io.tamada.pg;
+
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/// The same on the oldest supported version.
+@Tag("full")
+class ClosedStandby96Test extends ClosedStandbyTest {
+    @Override
+    Map<String, ?> version() {
+        return UnpackedServer.settingsWithSyncedBackup("9.6");
+    }
+}
