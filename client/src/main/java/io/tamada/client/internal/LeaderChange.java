@@ -12,6 +12,7 @@ import io.tamada.dcs.Timestamps;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.limits.SwitchoverWait;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -174,7 +175,8 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         if (gap != null) {
             body.put("max_gap", gap.toSeconds());
         }
-        Duration timeout = timeout().plus(gap == null ? Duration.ZERO : gap);
+        Duration timeout =
+                timeout().plus(gap == null ? Duration.ZERO : gap).plus(SwitchoverWait.of(gap));
         RestReply reply = access.api().call(leader, "POST", "switchover", body, timeout);
         if (reply instanceof RestReply.Answered(int status, _) && status == 501) {
             // Old Patroni versions have only the /failover endpoint.

@@ -204,7 +204,14 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                                         + delay);
             }
         }
-        return new Claim(id, true, "a failover would succeed, and commits would not be blocked");
+        return new Claim(
+                id,
+                true,
+                "a failover would succeed in about %d s, and commits would not be blocked"
+                        .formatted(
+                                FailoverTime.of(facts, health.failover())
+                                        .orElseThrow()
+                                        .toSeconds()));
     }
 
     /// A standby connects to a new primary only when it has replayed all its WAL.

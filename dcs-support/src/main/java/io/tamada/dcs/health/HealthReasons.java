@@ -41,6 +41,7 @@ public final class HealthReasons {
     static final AlarmCode NOT_REPLICATING = AlarmCode.critical("replication_broken");
     static final AlarmCode OTHER_TIMELINE = AlarmCode.critical("on_other_timeline");
     static final AlarmCode LAGGING = AlarmCode.warning("replication_lag");
+    static final AlarmCode SLOW_FAILOVER = AlarmCode.warning("slow_failover");
     static final AlarmCode NOT_PROMOTABLE = AlarmCode.warning("promotion_obstacle");
 
     static final AlarmCode NOT_REHEARSED = AlarmCode.warning("not_rehearsed");
@@ -71,6 +72,17 @@ public final class HealthReasons {
         }
         reasons.succession(
                 failover, voters != null && !Claim.dcsSurvives(facts, voters).isProven());
+        FailoverTime.excessive(facts, failover)
+                .ifPresent(replay ->
+                        reasons.add(
+                                replay.member(),
+                                SLOW_FAILOVER,
+                                "a failover would stop writes for about %d s, until this member has replayed its WAL"
+                                        .formatted(
+                                                FailoverTime.of(facts, failover)
+                                                        .orElseThrow()
+                                                        .toSeconds()),
+                                "find what slows its replay; until then, tag it nofailover and nosync if the other standbys suffice"));
         return reasons.found;
     }
 

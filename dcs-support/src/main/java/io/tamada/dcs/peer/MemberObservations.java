@@ -11,6 +11,12 @@ public final class MemberObservations {
     /// The member's [Rehearsal]s, by the other member's name and the route.
     public static final String REHEARSALS = "rehearsals";
 
+    /// How long a standby would need to replay its backlog.
+    public static final String REPLAY_SECONDS = "replay_seconds";
+
+    /// The least such time in the last 30 s.
+    public static final String LASTING_REPLAY_SECONDS = "lasting_replay_seconds";
+
     /// The standbys of a primary that lack WAL and acknowledge nothing.
     public static final String STALLED_STANDBYS = "stalled_standbys";
 

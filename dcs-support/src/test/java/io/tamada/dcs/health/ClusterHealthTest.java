@@ -579,4 +579,44 @@ class ClusterHealthTest {
         assertThat(causes(health)).containsExactly("c member_unreachable", "a archiving_failed");
         assertThat(Json.compact(health.document())).contains("\"cause\":0");
     }
+
+    private void replays(MemberName name, int seconds, int lasting) {
+        standby(
+                name,
+                END,
+                STREAMING
+                        + ", 'tamada': {'observed': {'replay_seconds': %d, 'lasting_replay_seconds': %d}}"
+                                .formatted(seconds, lasting));
+    }
+
+    private long failoverSeconds() {
+        return FailoverTime.of(facts(), ClusterHealth.of(facts()).failover())
+                .orElseThrow()
+                .toSeconds();
+    }
+
+    @Test
+    void aFailoverTakesTheLeaseAndTheReplayOfItsWinner() {
+        assertThat(failoverSeconds()).isEqualTo(30);
+
+        replays(B, 100, 0);
+        expect(State.HEALTHY);
+        assertThat(failoverSeconds()).isEqualTo(130);
+
+        replays(B, 100, 90);
+        assertThat(expect(State.DEGRADED, "b slow_failover").reasons().getFirst().alarm().message())
+                .contains("about 130 s");
+    }
+
+    @Test
+    void inStrictModeAFailoverAlsoTakesTheReplayOfTheOtherStandby() {
+        config.putAll(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
+        view.sync(SyncState.of(A, List.of(C), 0));
+        replays(B, 100, 90);
+        expect(State.DEGRADED, "b slow_failover");
+
+        config.put("synchronous_mode_strict", false);
+        expect(State.HEALTHY);
+        assertThat(failoverSeconds()).isEqualTo(45);
+    }
 }

@@ -1,6 +1,7 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
@@ -58,7 +59,7 @@ final class HealthCodes {
                             && (isPrimaryOrStandbyLeader(status, now)
                                     || (StatusFacts.isQuorumStandby(status, now)
                                             && isReplica(query, status, now)));
-            case HEALTH -> StatusFacts.isRunning(status) && isLoopRunning(status, now);
+            case HEALTH -> acceptsQueries(status) && isLoopRunning(status, now);
         };
     }
 
@@ -130,6 +131,12 @@ final class HealthCodes {
         return (wanted == null || wanted.equals(standby.replicationState()))
                 && hasReplayed(query.get("min_lsn"), standby)
                 && !isLagging(query, standby, status, now);
+    }
+
+    private static boolean acceptsQueries(HaStatus status) {
+        return StatusFacts.isRunning(status)
+                && status.alarms().stream()
+                        .noneMatch(alarm -> alarm.is(AlarmCode.STANDBY_REFUSES_QUERIES));
     }
 
     /// Returns true for a standby that had not replayed the requested `min_lsn` at the last probe.
@@ -204,7 +211,7 @@ final class HealthCodes {
             return YES;
         }
         if (!(status.postgres() instanceof LocalPostgres.Standby standby)
-                || !StatusFacts.isRunning(status)
+                || !acceptsQueries(status)
                 || !standby.isStreaming()) {
             return NO;
         }

@@ -2,6 +2,7 @@ package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.health.Claim;
 import io.tamada.dcs.health.ClusterHealth;
+import io.tamada.dcs.health.FailoverTime;
 import io.tamada.dcs.health.HealthFacts;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.HaNode;
@@ -39,7 +40,11 @@ final class HealthSurvey {
     /// Longer than the usual scrape intervals.
     private static final long USABLE_NANOS = Duration.ofMinutes(2).toNanos();
 
-    private record Result(ClusterHealth health, List<Claim> evidence, long atNanos) {}
+    private record Result(
+            ClusterHealth health,
+            @Nullable Long failoverSeconds,
+            List<Claim> evidence,
+            long atNanos) {}
 
     private final HaNode node;
     private final Function<HaStatus, MemberReport> own;
@@ -57,6 +62,7 @@ final class HealthSurvey {
         try {
             Result result = survey().get();
             Map<String, @Nullable Object> document = result.health().document();
+            document.put("failover_seconds", result.failoverSeconds());
             document.put("evidence", result.evidence().stream().map(Claim::document).toList());
             return document;
         } catch (ExecutionException e) {
@@ -87,9 +93,13 @@ final class HealthSurvey {
     private Result judge() {
         HealthFacts facts = facts(node.status());
         StoreServers.Listing voters = facts.dcsReachable() ? voters() : null;
+        ClusterHealth health = ClusterHealth.of(facts, voters);
         Result result =
                 new Result(
-                        ClusterHealth.of(facts, voters),
+                        health,
+                        FailoverTime.of(facts, health.failover())
+                                .map(Duration::toSeconds)
+                                .orElse(null),
                         Claim.all(facts, voters),
                         node.time().nanos());
         last = result;

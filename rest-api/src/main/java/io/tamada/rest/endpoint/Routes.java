@@ -167,7 +167,7 @@ public final class Routes implements AutoCloseable {
                                 "Asks all members and returns the cluster's health: healthy, degraded or unavailable.")
                         .answers(
                                 200,
-                                "The `state`, its `reasons`, the `missing` members, and what a `failover` would do."),
+                                "The `state`, its `reasons`, the `missing` members, what a `failover` would do, and its duration in `failover_seconds`."),
                 reads.current(reads.withAge(reads::verdict)));
         read(
                 "/history",

@@ -7,6 +7,7 @@ import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.limits.SwitchoverWait;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -153,6 +154,7 @@ final class SwitchoverEndpoint {
             seconds += asked.maxGap().toSeconds();
         }
         Deadline by = Deadline.after(node.time(), Duration.ofSeconds(seconds));
+        Deadline begun = Deadline.after(node.time(), SwitchoverWait.of(asked.maxGap()));
         boolean moved = false;
         while (!by.hasPassed()) {
             long atMost = Math.min(by.remaining().toMillis(), POLL_INTERVAL.toMillis());
@@ -164,6 +166,13 @@ final class SwitchoverEndpoint {
                 Response response = judged(asked, before, view, moved);
                 if (response != null) {
                     return response;
+                }
+                // The time does not count while the primary waits for the standbys' replay.
+                if (asked.action() == Action.SWITCHOVER
+                        && !moved
+                        && serves(view.leaderMember())
+                        && !begun.hasPassed()) {
+                    by = Deadline.after(node.time(), Duration.ofSeconds(seconds));
                 }
             }
         }
