@@ -23,6 +23,7 @@ bootstrap:
     profile: fast                  # fail over after 5 s; `default` (30 s) suits distant or overloaded hosts
     synchronous_mode: quorum       # a commit waits for either standby, so a failover loses none
     synchronous_mode_strict: true  # never commit on one host alone; writes begin when the first standby streams
+    primary_start_timeout: 0       # after a crash of PostgreSQL, fail over at once if both standbys are there
     failsafe_mode: quorum          # without the DCS, the primary keeps running while it reaches a standby
     postgresql:
       use_pg_rewind: true
