@@ -35,7 +35,7 @@ public final class ServerStop {
 
     private static final System.Logger LOG = System.getLogger(ServerStop.class.getName());
     private static final Duration POLL = Duration.ofMillis(5);
-    private static final int CHECKPOINTS_MAX = 3;
+    private static final int CHECKPOINTS_MAX = 8;
     private static final Duration QUICK_CHECKPOINT = Duration.ofMillis(200);
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
 
@@ -200,7 +200,7 @@ public final class ServerStop {
             long took = time.nanos() - started;
             if (!done
                     || took < QUICK_CHECKPOINT.toNanos()
-                    || took > previous / 2
+                    || took > previous / 4 * 3
                     || (by != null && by.remaining().toNanos() < took)) {
                 return;
             }
