@@ -157,6 +157,10 @@ final class Observer {
             }
             postgres = context.postgres().look(deadlines.probe(settings));
             postgresStale = false;
+            // The probe shows no progress for a task that has just ended, as if it were a wait.
+            if (task instanceof TaskView.Running && tasks.view() instanceof TaskView.Ended) {
+                return observe(memory, evidence);
+            }
         }
         UpgradeView upgrade =
                 upgrades.observe(step, task, postgres, store instanceof StoreAnswer.Seen);

@@ -99,6 +99,13 @@ public final class Delivery implements AutoCloseable {
             deliverableBelow = timeline.value();
         }
 
+        // A start after a rewind takes as long as its replay, and nothing is delivered before.
+        Report waiting = report;
+        if (seen instanceof LocalPostgres.Starting
+                && waiting != null
+                && !waiting.from().hasPassed()) {
+            report = new Report(waiting.problems(), Deadline.after(time, GRACE));
+        }
         SystemId systemId = seen.systemId();
         if (systemId != null
                 && job.isDue()
