@@ -12,6 +12,7 @@ import io.tamada.simulator.world.Clients;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresServer;
 import io.tamada.simulator.world.Story;
+import io.tamada.simulator.world.Weight;
 import io.tamada.simulator.world.World;
 import java.util.List;
 import java.util.Set;
@@ -43,6 +44,12 @@ public final class Simulation {
 
     /// Three clusters in ten read an archive.
     private static final Set<Long> ARCHIVED = Set.of(3L, 7L, 9L);
+
+    /// Three in ten are busy: a checkpoint every few minutes, and seconds to replay the largest
+    /// commits.
+    private static final Set<Long> BUSY = Set.of(1L, 4L, 9L);
+
+    private static final Weight WEIGHT = new Weight(2000, 1 << 20, 1L << 30);
 
     /// How long the holder of the lease may take to accept writes while the archive is silent. One
     /// request takes twice as long.
@@ -92,6 +99,9 @@ public final class Simulation {
         setup.members().forEach(world::addMachine);
         if (ARCHIVED.contains(seed % STANDBY_ONE_IN)) {
             world.useArchive(random.nextLong(3 * SECOND / 2), random.nextBoolean());
+        }
+        if (BUSY.contains(seed % STANDBY_ONE_IN)) {
+            world.useWeight(WEIGHT);
         }
         Invariants.watch(world, judgement, faults, setup);
         this.liveness = new Liveness(world, clients, judgement, operators, setup);

@@ -8,6 +8,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.policy.Rule;
 import io.tamada.simulator.baton.BatonScheduler;
+import io.tamada.simulator.baton.Reply;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.fault.FaultPlan;
@@ -21,6 +22,8 @@ import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresServer;
 import io.tamada.simulator.world.Story;
+import io.tamada.simulator.world.Streaming;
+import io.tamada.simulator.world.Weight;
 import io.tamada.simulator.world.World;
 import java.time.Duration;
 import java.util.HashMap;
@@ -150,6 +153,20 @@ final class Scenario {
 
     void useArchive(Duration latency) {
         world.useArchive(latency.toNanos(), false);
+    }
+
+    void useWeight(Weight weight) {
+        world.useWeight(weight);
+    }
+
+    /// Blocks the calling thread of an agent for the rest of the test.
+    void hang() throws InterruptedException {
+        Reply.pause(scheduler, Duration.ofDays(1).toNanos());
+    }
+
+    /// Links of 100 MB/s, whatever the seed has chosen.
+    void useQuickLinks() {
+        world.useStreaming(new Streaming(10, 5 * SECOND, 10 * SECOND, 0, 1 << 20));
     }
 
     void writeEvery(Duration pause) {

@@ -2,6 +2,7 @@ package io.tamada.simulator.world;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// A range of WAL with one writer. It corresponds to a PostgreSQL timeline, but two branches stay
@@ -19,6 +20,9 @@ public final class Branch {
     private boolean converted;
     private long end;
     private long acknowledgedUpTo = -1;
+
+    /// The checkpoints that were requested. Nothing is written while they run.
+    private final TreeSet<Long> checkpoints = new TreeSet<>();
 
     /// @param promotedAt the wall-clock time of the promotion in microseconds; 0 if there was none
     Branch(
@@ -70,6 +74,20 @@ public final class Branch {
 
     void append(long bytes) {
         end += bytes;
+    }
+
+    void checkpoint(long position) {
+        checkpoints.add(position);
+    }
+
+    /// Returns the last requested checkpoint in the prefix that ends here at this position; 0 if
+    /// there is none.
+    long lastCheckpoint(long position) {
+        Long own = checkpoints.floor(position);
+        Branch before = parent();
+        return own != null
+                ? own
+                : before == null ? 0 : before.lastCheckpoint(Math.min(position, forkAt));
     }
 
     /// The highest acknowledged commit on this branch that has not been found lost; -1 if none.

@@ -56,6 +56,9 @@ public final class DataDirectory {
     /// The oldest WAL position still available. A copy has no WAL from before it was taken.
     long oldest;
 
+    /// The redo point at the last removal of WAL.
+    long redo;
+
     /// Physical replication slots and their `restart_lsn`.
     final TreeMap<String, Lsn> slots = new TreeMap<>();
 
@@ -66,6 +69,8 @@ public final class DataDirectory {
         this.position = start;
         this.checkpoint = start;
         this.oldest = start;
+        this.redo = start;
+        branch.checkpoint(start);
         this.checkpointTimeline = 1;
     }
 
@@ -74,6 +79,7 @@ public final class DataDirectory {
         this.systemId = source.systemId;
         follow(source);
         this.oldest = source.position;
+        this.redo = source.position;
         this.copied = true;
     }
 
@@ -83,6 +89,7 @@ public final class DataDirectory {
         origin = source.origin;
         position = source.position;
         checkpoint = source.position;
+        redo = source.redo;
         recoveryPoint = source.position;
         halfResent = false;
         checkpointTimeline = source.branch.timeline();

@@ -54,7 +54,7 @@ final class Looks {
                             names.priority(r.standbyName()),
                             flushed,
                             flushed,
-                            flushed));
+                            r.replayed()));
         }
         return new LocalPostgres.Server(
                 data.systemId,

@@ -283,7 +283,10 @@ public final class PostgresPort implements PostgresControl {
                     server.setSynchronousStandbys(value);
             case PostgresOrder.StartCheckpoint() -> server.startCheckpoint();
             case PostgresOrder.ResumeReplay() -> server.endConflict();
-            case PostgresOrder.SyncSlots(SlotPlan plan) -> Slots.sync(data, plan);
+            case PostgresOrder.SyncSlots(SlotPlan plan) -> {
+                WalDisk disk = server.walDisk();
+                Slots.sync(data, plan, disk == null ? data.position : disk.redo());
+            }
             case PostgresOrder.AssumeRole(MemberRole role) -> scripts.assume(role);
             case PostgresOrder.Configure _, PostgresOrder.ProveSlots _ -> {
                 // No effect in the simulation.
@@ -370,7 +373,10 @@ public final class PostgresPort implements PostgresControl {
     @Override
     public PostgresFacts facts() {
         DataDirectory data = server.disk();
+        WalDisk disk = server.phase() == Phase.DOWN ? null : server.walDisk();
         return PostgresFacts.builder(this)
+                .redo(disk == null ? null : Lsn.of(disk.redo()))
+                .walShortage(disk == null ? null : disk.shortage())
                 .copied(data != null && data.copied)
                 .recoveryConflict(server.phase() == Phase.STANDBY && server.replay().hasConflict())
                 .build();

@@ -91,7 +91,44 @@ public final class PostgresServer {
 
     /// Whether the server accepts writes now, regardless of the network.
     public boolean isWritable() {
-        return phase == Phase.PRIMARY && machine.isRunning() && !hung && data().partial == null;
+        return phase == Phase.PRIMARY
+                && machine.isRunning()
+                && !hung
+                && data().partial == null
+                && !isDiskFull();
+    }
+
+    /// Nothing more is written then.
+    public boolean isDiskFull() {
+        WalDisk disk = walDisk();
+        return disk != null && disk.freeBytes() <= 0;
+    }
+
+    @Nullable WalDisk walDisk() {
+        return WalDisk.of(world, this);
+    }
+
+    /// Makes replay slower than the [Weight] says.
+    public void slowReplay(long factor) {
+        replay.slowDown(factor);
+    }
+
+    long crashRecoveryNanos() {
+        WalDisk disk = walDisk();
+        return disk == null ? 0 : disk.crashRecoveryNanos();
+    }
+
+    /// Ends a checkpoint that was requested.
+    void checkpointNow() {
+        data().branch.checkpoint(data().position);
+        recycle();
+    }
+
+    private void recycle() {
+        WalDisk disk = walDisk();
+        if (disk != null) {
+            disk.recycle();
+        }
     }
 
     public boolean has(Obstruction obstruction) {
@@ -357,6 +394,7 @@ public final class PostgresServer {
         hung = false;
         startedAt = machine.clock().wall();
         boolean crashed = d.state == ControlData.State.IN_PRODUCTION;
+        long redo = crashed ? crashRecoveryNanos() : 0;
         if (d.state.wasPrimary()) {
             d.recoveryPoint = d.position;
         }
@@ -369,7 +407,8 @@ public final class PostgresServer {
                         ? ControlData.State.IN_ARCHIVE_RECOVERY
                         : ControlData.State.IN_CRASH_RECOVERY;
         enter(Phase.STARTING);
-        long duration = slowed(50 * MILLIS, 500 * MILLIS) + (crashed ? between(0, 3 * SECONDS) : 0);
+        long duration =
+                slowed(50 * MILLIS, 500 * MILLIS) + (crashed ? between(0, 3 * SECONDS) : 0) + redo;
         later(
                 duration,
                 () -> {
@@ -414,10 +453,16 @@ public final class PostgresServer {
             restoreCommand.cancel();
         }
         Replication old = source;
-        if (old != null && !old.upstream.equals(upstream) && replay.hasCaughtUp()) {
+        // A reload stops the receiver even while replay has work.
+        if (old != null
+                && !old.upstream.equals(upstream)
+                && !replay.isAtOwnWal()
+                && !replay.hasConflict()) {
             old.closeAtStandby();
         }
-        if (phase == Phase.STANDBY) {
+        if (phase == Phase.STANDBY && replay.busyNanos() > 0) {
+            later(replay.busyNanos(), () -> followFrom(data().upstream));
+        } else if (phase == Phase.STANDBY) {
             connectSoon(MILLIS + world.network().loginNanos());
         }
     }
@@ -461,6 +506,9 @@ public final class PostgresServer {
     /// Periodically checks the replication connections and reconnects. Started once per host.
     void tick() {
         long now = world.scheduler().nowNanos();
+        if (machine.isRunning() && !hung && (phase == Phase.PRIMARY || phase == Phase.STANDBY)) {
+            recycle();
+        }
         for (Replication r : List.copyOf(followers)) {
             r.check(now);
         }
@@ -536,7 +584,7 @@ public final class PostgresServer {
     }
 
     boolean writesWalFrom(Replication from) {
-        return phase == Phase.STANDBY && source == from && !hung && !walStalled;
+        return phase == Phase.STANDBY && source == from && !hung && !walStalled && !isDiskFull();
     }
 
     void receive(Branch branch, long position) {
@@ -545,6 +593,7 @@ public final class PostgresServer {
             d.halfResent = false;
             replay.enteredTimeline(position);
         }
+        replay.received(position - d.position);
         d.branch = branch;
         d.position = position;
         d.newestTimeline = Math.max(d.newestTimeline, branch.timeline());
@@ -659,6 +708,7 @@ public final class PostgresServer {
             d.checkpoint = d.position;
             d.checkpointTimeline = d.branch.timeline();
             checkpointed = true;
+            checkpointNow();
             tellAgent();
         }
     }
@@ -765,6 +815,7 @@ public final class PostgresServer {
                                         Lsn.of(d.checkpoint), Lsn.of(d.checkpoint));
                         d.append(CHECKPOINT_BYTES);
                         d.state = ControlData.State.SHUT_DOWN;
+                        checkpointNow();
                     } else {
                         d.recoveryPoint = replay.position();
                         d.state = ControlData.State.SHUT_DOWN_IN_RECOVERY;

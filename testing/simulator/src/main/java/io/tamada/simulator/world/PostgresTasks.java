@@ -166,6 +166,9 @@ final class PostgresTasks {
         }
         if (stop.checkpoint()) {
             takeTime(10 * MILLIS, 2 * SECONDS);
+            if (server.phase() == Phase.PRIMARY) {
+                server.checkpointNow();
+            }
         }
         server.stopFast();
         awaitShutdown(stop.timeout() == null ? Duration.ofHours(1) : stop.timeout());
@@ -262,6 +265,9 @@ final class PostgresTasks {
         PostgresServer from = reachable(source);
         long walStart = 0;
         if (from != null) {
+            if (from.phase() == Phase.PRIMARY) {
+                from.checkpointNow();
+            }
             DataDirectory half = new DataDirectory(from.data());
             walStart = half.oldest;
             half.partial = DataDirectory.Partial.CLONE;
@@ -276,6 +282,7 @@ final class PostgresTasks {
         // A base backup has the WAL from its start on.
         DataDirectory copy = new DataDirectory(from.data());
         copy.oldest = Math.min(copy.oldest, walStart);
+        copy.redo = copy.oldest;
         server.install(copy);
         return TaskResult.success();
     }
@@ -323,6 +330,11 @@ final class PostgresTasks {
             return new TaskResult.Failed(
                     "pg_rewind lost the connection to the source", data.isConsistent());
         }
+        WalDisk there = from.walDisk();
+        if (there != null && !there.canRewind(data)) {
+            return new TaskResult.Failed(
+                    "the WAL since the last shared checkpoint has been removed", false);
+        }
         data.follow(from.data());
         data.standbySignal = true;
         return TaskResult.success();
@@ -332,7 +344,8 @@ final class PostgresTasks {
         if (server.phase() != Phase.DOWN || !server.hasData()) {
             return failed("there is nothing to recover");
         }
-        takeTime(200 * MILLIS, 4 * SECONDS);
+        long redo = server.crashRecoveryNanos();
+        takeTime(redo + 200 * MILLIS, redo + 4 * SECONDS);
         DataDirectory data = server.data();
         data.beginWriting();
         data.append(PostgresServer.CHECKPOINT_BYTES);

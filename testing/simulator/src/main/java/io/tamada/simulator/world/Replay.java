@@ -12,6 +12,11 @@ final class Replay {
     /// The position after which all WAL conflicts with a running query; null if there is none.
     private @Nullable Long heldAt;
 
+    /// When the WAL that has been received will have been applied.
+    private long busyUntilNanos;
+
+    private long slowness = 1;
+
     Replay(World world, PostgresServer server) {
         this.world = world;
         this.server = server;
@@ -27,7 +32,11 @@ final class Replay {
                 data.recoveryPoint >= data.position
                         ? 0
                         : data.position % 20 * world.streaming().replayNanos() / 20;
+        if (nanosPerByte() > 0) {
+            nanos = Math.max(0, data.position - data.recoveryPoint) * nanosPerByte();
+        }
         ownUntilNanos = world.scheduler().nowNanos() + nanos;
+        busyUntilNanos = ownUntilNanos;
         heldAt = null;
         return nanos;
     }
@@ -39,7 +48,33 @@ final class Replay {
 
     long position() {
         DataDirectory data = server.data();
-        return isAtOwnWal() ? data.recoveryPoint : heldAt != null ? heldAt : data.position;
+        long backlog = nanosPerByte() == 0 ? 0 : Math.ceilDiv(busyNanos(), nanosPerByte());
+        long applied =
+                backlog == 0
+                        ? data.position
+                        : Math.max(data.recoveryPoint, data.position - backlog);
+        return isAtOwnWal()
+                ? data.recoveryPoint
+                : heldAt != null ? Math.min(heldAt, applied) : applied;
+    }
+
+    void received(long bytes) {
+        busyUntilNanos =
+                world.scheduler().nowNanos() + busyNanos() + Math.max(0, bytes) * nanosPerByte();
+    }
+
+    /// Returns how long it takes to apply the backlog, if no query is in the way.
+    long busyNanos() {
+        return nanosPerByte() == 0 ? 0 : Math.max(0, busyUntilNanos - world.scheduler().nowNanos());
+    }
+
+    void slowDown(long factor) {
+        slowness = factor;
+    }
+
+    private long nanosPerByte() {
+        Weight weight = world.weight();
+        return weight == null ? 0 : weight.replayNanosPerByte() * slowness;
     }
 
     boolean hasCaughtUp() {
@@ -47,7 +82,7 @@ final class Replay {
     }
 
     boolean hasConflict() {
-        return heldAt != null && !isAtOwnWal() && !hasCaughtUp();
+        return heldAt != null && !isAtOwnWal() && position() == heldAt && !hasCaughtUp();
     }
 
     void beginQuery() {

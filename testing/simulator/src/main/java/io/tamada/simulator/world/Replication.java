@@ -45,6 +45,12 @@ final class Replication {
         return confirmed;
     }
 
+    /// The standby's replay position. The delay of its reports is not modeled.
+    Lsn replayed() {
+        boolean lags = standbyOpen && standby.hasData() && standby.replay().busyNanos() > 0;
+        return Lsn.of(lags ? Math.min(confirmed, standby.replay().position()) : confirmed);
+    }
+
     /// The end of the source's WAL, as the last message gave it; null before the first.
     @Nullable Lsn sourceEnd() {
         return sourceEnd;

@@ -10,21 +10,26 @@ import java.util.TreeMap;
 
 /// Synchronizes and reports a server's physical replication slots.
 ///
-/// Slots retain no WAL here: WAL is removed only by a fault, which ignores them.
+/// They retain WAL from the checkpoints of a [WalDisk]. A fault that removes WAL ignores them.
 final class Slots {
 
     private Slots() {}
 
-    static void sync(DataDirectory data, SlotPlan plan) {
+    /// @param start where a new slot begins
+    static void sync(DataDirectory data, SlotPlan plan, long start) {
         Map<String, Lsn> slots = data.slots;
         if (!plan.keepUnknown()) {
             slots.keySet().retainAll(plan.wanted().keySet());
         }
         plan.wanted()
                 .forEach((name, wanted) -> {
-                    Lsn from =
-                            wanted.position() == null ? Lsn.of(data.position) : wanted.position();
-                    slots.merge(name, from, Lsn::max);
+                    slots.putIfAbsent(name, Lsn.of(start));
+                    if (wanted.position() != null) {
+                        slots.merge(
+                                name,
+                                Lsn.of(Math.min(wanted.position().value(), data.position)),
+                                Lsn::max);
+                    }
                 });
     }
 

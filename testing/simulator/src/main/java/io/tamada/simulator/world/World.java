@@ -24,6 +24,7 @@ public final class World {
     private boolean localCommits;
     private boolean rewindsFail = true;
     private @Nullable Archive archive;
+    private @Nullable Weight weight;
     private final StoreServer store;
     private final LateWrites lateWrites = new LateWrites();
     private final Map<String, Machine> machines = new TreeMap<>();
@@ -169,6 +170,15 @@ public final class World {
     /// Returns null if the standbys read no archive.
     public @Nullable Archive archive() {
         return archive;
+    }
+
+    /// Makes the database busy.
+    public void useWeight(Weight value) {
+        weight = value;
+    }
+
+    @Nullable Weight weight() {
+        return weight;
     }
 
     /// Keeps `pg_rewind` from failing at random. That is a fault of its own, and needs an operator.

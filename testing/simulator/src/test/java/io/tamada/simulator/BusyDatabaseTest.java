@@ -1,0 +1,119 @@
+package io.tamada.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.policy.Rule;
+import io.tamada.simulator.fault.Fault;
+import io.tamada.simulator.world.Weight;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A strict cluster with spread checkpoints, replay at 100 MB/s and disks of 2 GB.
+class BusyDatabaseTest {
+    private static final long MB = 1 << 20;
+
+    private final Scenario s =
+            Scenario.of(
+                    Variant.PRODUCTION,
+                    Scenario.setup(
+                            List.of("a", "b", "c"),
+                            Map.of(
+                                    "synchronous_mode",
+                                    "quorum",
+                                    "synchronous_mode_strict",
+                                    true,
+                                    "primary_start_timeout",
+                                    0),
+                            Map.of(),
+                            false));
+
+    BusyDatabaseTest() {
+        s.useWeight(new Weight(10, 100 * MB, 2000 * MB));
+        s.useQuickLinks();
+    }
+
+    private void write(long megabytes) {
+        for (int written = 0; written < megabytes; written += 5) {
+            s.postgres(s.primary()).writeUncommitted(5 * MB);
+            s.pass(Duration.ofSeconds(1));
+        }
+    }
+
+    private void assertWhole() {
+        s.await("two standbys", () -> s.streaming() == 2);
+        assertThat(s.isWrittenToSoon()).isTrue();
+        assertThat(s.broken()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 230, 260, 290})
+    void aFormerPrimaryIsRewoundAfterTheCheckpointsOfItsSuccessor(int megabytes) {
+        write(megabytes);
+        s.happens(new Fault.Isolate("a", false));
+        s.pass(Duration.ofSeconds(1));
+        write(50);
+        s.successorOf("a");
+        s.passTtls(1);
+        write(300);
+
+        s.heal();
+
+        assertWhole();
+        assertThat(s.decisions("a", Rule.REWIND)).hasSize(1);
+    }
+
+    @Test
+    void aLostStandbyFillsNoDisk() {
+        s.happens(new Fault.PowerOff("c"));
+
+        write(3000);
+
+        assertThat(s.postgres("b").isDiskFull()).isFalse();
+        assertThat(s.isWrittenToSoon()).isTrue();
+        assertThat(s.alarm("a")).contains("no longer retained for the absent members [c]");
+    }
+
+    @Test
+    void aStandbyThatReturnsInTimeFindsItsWal() {
+        s.happens(new Fault.PowerOff("c"));
+        write(1200);
+
+        s.heal();
+
+        assertWhole();
+    }
+
+    @Test
+    void theCandidateOfASwitchoverReplaysWhileThePrimaryServes() {
+        s.postgres("b").slowReplay(40);
+        write(60);
+
+        s.happens(new Fault.Switchover("b"));
+        s.awaitDecision("a", Rule.HAND_OVER);
+        long stopped = s.seconds();
+        s.await("the promotion", () -> s.postgres("b").isWritable());
+
+        assertThat(s.seconds() - stopped).isLessThanOrEqualTo(5);
+        assertWhole();
+    }
+
+    @Test
+    void aCrashThatFollowsThePrimaryDoesNotUseUpTheMembers() {
+        s.happens(new Fault.CrashPostgres("a"));
+        String second = s.successorOf("a");
+        s.happens(new Fault.PowerOff("a"));
+        s.await("commits", () -> s.postgres(second).isWritable() && s.isWrittenTo());
+        s.passTtls(1);
+
+        s.happens(new Fault.CrashPostgres(second));
+        s.passTtls(1);
+
+        assertThat(s.decisions(second, Rule.RELEASE_CRASHED)).isEmpty();
+        assertThat(s.primary()).isEqualTo(second);
+        assertThat(s.isWrittenToSoon()).isTrue();
+    }
+}
