@@ -4,6 +4,7 @@ import io.tamada.ctl.chaos.ChaosWriter;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Member;
+import io.tamada.harness.Workload;
 import io.tamada.testkit.Eventually;
 import io.tamada.tools.EtcdStore;
 import io.tamada.tools.chaos.cluster.Clients;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -49,6 +51,7 @@ public final class Arena {
     private final EtcdStore etcd;
     private final Repository repository;
     private final Clients clients;
+    private final Optional<Workload> workload;
     private final List<Machine> machines = new ArrayList<>();
     private final Logs logs = new Logs(machines);
     private final List<String> revoked = new CopyOnWriteArrayList<>();
@@ -92,6 +95,14 @@ public final class Arena {
                         .settings(
                                 "{postgresql: {pg_hba: null}, lease_guard: %s}"
                                         .formatted(setup.guarded() ? "required" : "off"));
+        workload = lab.workload();
+        workload.ifPresent(load ->
+                builder.parameters(load.parameters())
+                        .parameters("archive_timeout: 60", "min_wal_size: 80MB")
+                        .settings(
+                                "bootstrap: {initdb: [data-checksums, {encoding: UTF8}, {locale: C}]}")
+                        // As in the sample.
+                        .dynamic("primary_start_timeout: " + (setup.strict() ? 0 : 300)));
         cluster = (setup.etcd() ? builder.dcs(etcd) : builder).build();
         for (Member member : cluster.members()) {
             Machine machine = new Machine(lab, machines.size(), member);
@@ -119,6 +130,9 @@ public final class Arena {
                         primary()
                                 .member()
                                 .query(Clients.SCHEMA + "CREATE EXTENSION IF NOT EXISTS amcheck"));
+        if (workload.isPresent()) {
+            persist("the large table exists", () -> workload.get().fill(primary().member()));
+        }
         persist("the stanza exists", () -> repository.run(primary().member(), "stanza-create"));
         persist(
                 "archiving is configured",
@@ -139,6 +153,7 @@ public final class Arena {
         // This also records the class cache of the command.
         cluster.control("", "list");
         clients.start(machines);
+        workload.ifPresent(load -> load.start(() -> clients.connectToPrimary(machines)));
     }
 
     /// Repeats work until it succeeds, because a busy host can cause a failover at any time.
@@ -257,6 +272,7 @@ public final class Arena {
         }
         etcd.stop();
         clients.close();
+        workload.ifPresent(Workload::close);
         repository.setReachable(true);
         for (Machine machine : machines) {
             machine.discardDisk();

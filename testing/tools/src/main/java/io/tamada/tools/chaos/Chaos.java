@@ -115,6 +115,7 @@ public final class Chaos {
 
     private boolean goesOn() {
         return rounds == 0
+                || (rounds < number("rounds") && chronicle.violations().isEmpty())
                 || Wait.since(chronicle.startNanos()).toSeconds() < number("seconds")
                 || (chronicle.faults().size() < number("faults")
                         && chronicle.violations().isEmpty());

@@ -119,7 +119,7 @@ public final class Operator {
         long since = System.nanoTime();
         workUntil(
                 "the cluster has not healed",
-                HEALED_MAX,
+                HEALED_MAX.multipliedBy(arena.lab().isBusy() ? 2 : 1),
                 reasons ->
                         reasons.isEmpty()
                                 && arena.cluster().isHealthy()
@@ -189,6 +189,9 @@ public final class Operator {
                 round.say(
                         "acting on the alarm " + key(reason) + ": " + reason.at("message").text());
                 round.chronicle().remedy(reason.at("code").text());
+                if (round.arena().lab().isBusy() && isNeedlessCopy(reason)) {
+                    round.violated("a member needs a full copy: " + key(reason));
+                }
                 try {
                     remedy.get().run();
                 } catch (IOException e) {
@@ -198,5 +201,20 @@ public final class Operator {
                 return;
             }
         }
+    }
+
+    /// Only a fault that interrupts a rewind, or a promotion by hand, excuses one.
+    private boolean isNeedlessCopy(JsonTree reason) {
+        return switch (reason.at("code").text()) {
+            case "wal_missing" -> true;
+            case "data_diverged" ->
+                    round.arena()
+                            .logs()
+                            .has(
+                                    round.arena().machine(reason.at("member").text()),
+                                    round.begunNanos(),
+                                    "[rule=rewind]");
+            default -> false;
+        };
     }
 }

@@ -60,10 +60,14 @@ public final class Benchmark {
                                 Path.of(arguments[3]),
                                 Path.of(arguments[4]),
                                 Path.of(arguments[5])),
-                        contenders(distribution, Path.of(arguments[2]), flags.list("with")));
+                        contenders(distribution, Path.of(arguments[2]), flags));
         Runtime.getRuntime().addShutdownHook(new Thread(benchmark::stopAll));
         int runs = Integer.parseInt(flags.value("runs").orElse("1"));
         for (int run = 1; run <= runs && !Thread.interrupted(); run++) {
+            if (flags.has("busy")) {
+                benchmark.busy(Integer.parseInt(flags.value("wal").orElse("250")));
+                continue;
+            }
             if (Stream.of("idle", "requests", "recovery", "handover", "failover", "dcs")
                     .anyMatch(part -> wants(flags, part))) {
                 benchmark.run(run, run == 1, flags);
@@ -90,15 +94,26 @@ public final class Benchmark {
         System.exit(benchmark.problems.isEmpty() ? 0 : 1);
     }
 
-    private static List<Contender> contenders(Path distribution, Path patroni, List<String> names) {
+    private static List<Contender> contenders(Path distribution, Path patroni, Flags flags) {
         Software tamada = Software.tamada(distribution);
+        List<String> names = flags.list("with");
         Map<String, Contender> all = new LinkedHashMap<>();
         all.put(
                 "patroni",
-                new Contender("Patroni", Software.patroni(patroni), Timings.DEFAULT, false));
-        all.put("tamada", new Contender("Tamada", tamada, Timings.DEFAULT, false));
-        all.put("fast", new Contender("Tamada, `profile: fast`", tamada, Timings.FAST, false));
-        all.put("embedded", new Contender("Tamada, embedded DCS", tamada, Timings.DEFAULT, true));
+                new Contender(
+                        "Patroni",
+                        Software.patroni(patroni),
+                        flags.has("busy") ? BusyTrial.PATRONI : Timings.DEFAULT,
+                        false));
+        if (flags.has("busy")) {
+            all.put("tamada", new Contender("Tamada", tamada, Timings.FAST, true));
+        } else {
+            all.put("tamada", new Contender("Tamada", tamada, Timings.DEFAULT, false));
+            all.put("fast", new Contender("Tamada, `profile: fast`", tamada, Timings.FAST, false));
+            all.put(
+                    "embedded",
+                    new Contender("Tamada, embedded DCS", tamada, Timings.DEFAULT, true));
+        }
         return all.entrySet().stream()
                 .filter(each -> names.isEmpty() || names.contains(each.getKey()))
                 .map(Map.Entry::getValue)
@@ -107,6 +122,22 @@ public final class Benchmark {
 
     private static boolean wants(Flags flags, String part) {
         return flags.list("parts").isEmpty() || flags.list("parts").contains(part);
+    }
+
+    private void busy(int walMegabytes) throws InterruptedException {
+        for (Contender contender : contenders) {
+            try (BusyTrial trial =
+                    new BusyTrial(
+                            contender,
+                            folder.resolve("run-busy"),
+                            programs,
+                            screen,
+                            walMegabytes)) {
+                trial.run();
+            } catch (StepFailed | IOException | SQLException | AssertionError e) {
+                failed(contender, e);
+            }
+        }
     }
 
     private void underLoad() throws IOException, InterruptedException {
@@ -302,7 +333,8 @@ public final class Benchmark {
         boolean compares =
                 contenders.size() > 1
                         && contenders.getFirst().software().isPatroni()
-                        && contenders.get(1).timings().equals(Timings.DEFAULT);
+                        && (flags.has("busy")
+                                || contenders.get(1).timings().equals(Timings.DEFAULT));
         text.append(compares ? " Ratio | Budget |\n|---|" : "\n|---|")
                 .append("---|".repeat(contenders.size() + (compares ? 2 : 0)))
                 .append('\n');

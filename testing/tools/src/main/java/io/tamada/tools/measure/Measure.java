@@ -3,6 +3,13 @@ package io.tamada.tools.measure;
 /// The rows of the table, in order.
 @SuppressWarnings("ImmutableEnumChecker") // A budget's function has no state.
 enum Measure {
+    BUSY_SWITCHOVER("switchover", "s", Budget.ratioAtMost(1 / 4.0, "1/4")),
+    BUSY_AGENT_STOPPED("primary's agent stopped", "s", Budget.ratioAtMost(1 / 4.0, "1/4")),
+    BUSY_RESTART("primary restarted", "s", Budget.ratioAtMost(1, "1")),
+    BUSY_BACKEND_KILLED("backend killed", "s", Budget.ratioAtMost(1 / 5.0, "1/5")),
+    BUSY_HOST_LOST("primary's host lost", "s", Budget.atMost(6, "`ttl` + 1 s")),
+    BUSY_REJOINED("that host started again, until all stream", "s", Budget.ratioAtMost(1, "1")),
+    BUSY_LOST("acknowledged rows lost", "rows", Budget.atMost(0, "0")),
     SWITCHOVER("switchover: write gap", "s", Budget.ratioAtMost(0.2, "0.2")),
     LOADED_SWITCHOVER(
             "switchover under pgbench, 1 GB of buffers: write gap",

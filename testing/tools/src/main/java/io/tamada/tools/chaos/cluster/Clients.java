@@ -75,6 +75,16 @@ public final class Clients implements AutoCloseable {
                 "postgresql://" + machine.member().postgresAddress(), "sslmode=verify-full", user);
     }
 
+    /// Connects as the application, to whichever server accepts writes.
+    public Connection connectToPrimary(List<Machine> machines) throws SQLException {
+        return open(
+                machines.stream()
+                        .map(machine -> machine.member().postgresAddress())
+                        .collect(Collectors.joining(",", "postgresql://", "")),
+                "sslmode=verify-full&targetServerType=primary&hostRecheckSeconds=0",
+                Account.APPLICATION.user());
+    }
+
     private Connection open(String target, String parameters, String user) throws SQLException {
         return DriverManager.getConnection(
                 "jdbc:%s/postgres?connectTimeout=2&loginTimeout=5&socketTimeout=5&sslrootcert=%s&%s"

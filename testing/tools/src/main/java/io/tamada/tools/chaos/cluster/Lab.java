@@ -5,6 +5,7 @@ import io.tamada.harness.Host;
 import io.tamada.harness.Shell;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
+import io.tamada.harness.Workload;
 import io.tamada.testkit.Certificates;
 import io.tamada.tools.Flags;
 import io.tamada.tools.chaos.Clocks;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /// The hosts, their network and their software, on which a run builds one cluster after another.
@@ -68,6 +70,17 @@ public final class Lab implements AutoCloseable {
     /// A location that the script has passed.
     public Path path(String name) {
         return Path.of(flags.value(name).orElseThrow());
+    }
+
+    /// The load of a busy run.
+    public Optional<Workload> workload() {
+        return isBusy()
+                ? flags.value("megabytes").map(size -> new Workload(Integer.parseInt(size)))
+                : Optional.empty();
+    }
+
+    public boolean isBusy() {
+        return flags.has("busy");
     }
 
     /// The major version that upgrades lead to.

@@ -45,7 +45,7 @@ public final class Repository {
     }
 
     public String archiveCommand() {
-        return command() + " archive-push %p";
+        return (lab.isBusy() ? "sleep 0.5 && " : "") + command() + " archive-push %p";
     }
 
     private String command() {
