@@ -97,7 +97,9 @@ class ArchitectureTest {
                     Map.entry("upgrade", Set.of("model", "dcs", "port")),
                     Map.entry(
                             "policy",
-                            Set.of("model", "time", "dcs", "port", "upgrade", "health", "")),
+                            Set.of(
+                                    "model", "time", "dcs", "port", "upgrade", "health", "limits",
+                                    "")),
                     Map.entry(
                             "runtime",
                             Set.of(
