@@ -1,6 +1,7 @@
 package io.tamada.simulator.invariant;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeMode;
 import io.tamada.simulator.world.Branch;
 import io.tamada.simulator.world.PostgresServer;
 import java.time.Duration;
@@ -94,11 +95,14 @@ public final class TimelineGrows extends Watching {
         history = branch;
     }
 
-    /// Whether the branch was written for less than `ttl` and its timeline is not in the DCS.
+    /// Whether the timeline is not in the DCS, and its leader may never have reached the DCS again:
+    /// it wrote for less than `ttl`, or failsafe mode kept it running.
     private boolean couldNotBeKnown(Branch known) {
         ClusterView view = judgement().view();
         Duration ttl = Judgement.settings(view).timings().ttl();
-        return view.timeline() < known.timeline() && lastNanos - begunNanos < ttl.toNanos();
+        return view.timeline() < known.timeline()
+                && (lastNanos - begunNanos < ttl.toNanos()
+                        || Judgement.settings(view).failsafe() != FailsafeMode.OFF);
     }
 
     @Override
