@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ReplayTimeTest {
     private static final LocalPostgres.Server SERVER =
             new LocalPostgres.Server(
-                    new SystemId("1"),
+                    new SystemId("7000000000000000001"),
                     150_000,
                     Instant.EPOCH,
                     null,

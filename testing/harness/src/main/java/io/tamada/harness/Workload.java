@@ -1,5 +1,7 @@
 package io.tamada.harness;
 
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -11,6 +13,7 @@ import java.util.stream.Collectors;
 /// Makes a database busy: clients update random rows of a large table, and reconnect after every
 /// error.
 public final class Workload implements AutoCloseable {
+    private static final TimeSource TIME = new SystemTime();
     private static final int ROWS_PER_MEGABYTE = 768;
     private static final int CLIENTS = 4;
     private static final int ROWS_PER_COMMIT = 25;
@@ -73,7 +76,7 @@ public final class Workload implements AutoCloseable {
             try (Connection connection = connector.connect()) {
                 long next;
                 do {
-                    next = System.nanoTime() + interval;
+                    next = TIME.nanos() + interval;
                     String ids =
                             random.ints(ROWS_PER_COMMIT, 0, rows())
                                     .sorted()
@@ -84,7 +87,7 @@ public final class Workload implements AutoCloseable {
                             "UPDATE account SET balance = balance + 1 WHERE id = ANY ('{"
                                     + ids
                                     + "}')");
-                } while (continuesAfter(next - System.nanoTime()));
+                } while (continuesAfter(next - TIME.nanos()));
             } catch (SQLException _) {
                 // The primary has changed.
             }
