@@ -122,6 +122,7 @@ final class PendingLogins {
     }
 
     /// The login has left no backend behind.
+    @SuppressWarnings("UndefinedEquals") // identity is meant
     private synchronized void forget(Kind kind, CompletableFuture<Connection> attempt) {
         overdue.computeIfPresent(
                 kind, (_, all) -> all.remove(attempt) && all.isEmpty() ? null : all);
