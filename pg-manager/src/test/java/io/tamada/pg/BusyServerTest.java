@@ -156,8 +156,11 @@ class BusyServerTest extends ServerFixture {
         Lsn slot = one.primary().server().slots().values().iterator().next().position();
         WalShortage shortage = one.manager.facts().walShortage();
         assertThat(shortage).isNotNull();
-        assertThat(slot).isNotNull();
-        assertThat(shortage.neededFrom().minus(slot)).isGreaterThan(64L << 20);
+        assertThat(
+                        Objects.requireNonNull(shortage)
+                                .neededFrom()
+                                .minus(Objects.requireNonNull(slot)))
+                .isGreaterThan(64L << 20);
 
         one.await(
                 "no slot",
