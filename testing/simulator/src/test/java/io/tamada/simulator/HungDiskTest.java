@@ -115,7 +115,7 @@ class HungDiskTest implements Variant {
                 return super.run(task, progress);
             }
 
-            /// The signals need no file.
+            // The signals need no file.
             @Override
             public boolean fence(Deadline by) {
                 boolean certain = super.fence(by);
