@@ -432,7 +432,7 @@ public final class PostgresManager implements PostgresControl {
         isPrimary = seen instanceof LocalPostgres.Primary;
         idleSlots.update(
                 seen,
-                this::isDeclared,
+                this::owner,
                 () -> now.data.walDirectory().toFile().getUsableSpace(),
                 time.nanos());
         delivery.update(now, seen);
@@ -445,13 +445,19 @@ public final class PostgresManager implements PostgresControl {
     }
 
     /// Without `use_slots` every slot is the operator's. A physical slot that no member or setting
-    /// needs is dropped.
-    private boolean isDeclared(String name, SlotFacts slot) {
+    /// needs is dropped, except in a pause.
+    private IdleSlots.Owner owner(String name, SlotFacts slot) {
         ClusterSettings cluster = memory.ordered.cluster();
-        return !cluster.useSlots()
-                || !slot.logical()
+        if (!cluster.useSlots()
                 || cluster.permanentSlots().containsKey(name)
-                || cluster.ignoreSlots().stream().anyMatch(ignored -> ignored.matches(name, slot));
+                || cluster.ignoreSlots().stream()
+                        .anyMatch(ignored -> ignored.matches(name, slot))) {
+            return IdleSlots.Owner.USER;
+        }
+        if (slot.logical()) {
+            return IdleSlots.Owner.UNKNOWN;
+        }
+        return cluster.paused() ? IdleSlots.Owner.USER : IdleSlots.Owner.AGENT;
     }
 
     /// Includes the identifiers found at startup, because the member key may still contain them.

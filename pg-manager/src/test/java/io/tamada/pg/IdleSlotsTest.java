@@ -16,7 +16,12 @@ class IdleSlotsTest extends ServerFixture {
     private List<String> messages(TestServer server, int seconds, long free) {
         slots.update(
                 server.primary(),
-                (name, _) -> name.equals("declared"),
+                (name, _) ->
+                        switch (name) {
+                            case "declared" -> IdleSlots.Owner.USER;
+                            case "member" -> IdleSlots.Owner.AGENT;
+                            default -> IdleSlots.Owner.UNKNOWN;
+                        },
                 () -> free,
                 Duration.ofSeconds(seconds).toNanos());
         return slots.problems().stream().map(Problem::message).toList();
@@ -27,7 +32,7 @@ class IdleSlotsTest extends ServerFixture {
         TestServer server = server("one");
         server.bootstrap();
         server.sql(
-                "SELECT pg_create_physical_replication_slot(name, true) FROM unnest(ARRAY['declared', 'abandoned']) name");
+                "SELECT pg_create_physical_replication_slot(name, true) FROM unnest(ARRAY['declared', 'abandoned', 'member']) name");
         assertThat(messages(server, 0, Long.MAX_VALUE)).isEmpty();
         for (int i = 0; i < 10; i++) {
             server.sql("SELECT txid_current(), pg_switch_wal()");
@@ -39,6 +44,7 @@ class IdleSlotsTest extends ServerFixture {
                 .asString()
                 .contains("abandoned");
         assertThat(messages(server, 20, 1L << 30))
-                .anyMatch(text -> text.contains("declared") && text.contains("fill the disk"));
+                .anyMatch(text -> text.contains("declared") && text.contains("fill the disk"))
+                .noneMatch(text -> text.contains("member"));
     }
 }

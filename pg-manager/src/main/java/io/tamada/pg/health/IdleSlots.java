@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /// Finds the slots of a primary that nobody reads, before they reach the size at which
@@ -20,6 +20,16 @@ public final class IdleSlots {
     private static final Duration IDLE = Duration.ofSeconds(15);
     private static final long RETAINED_MIN = 128L << 20;
     private static final Duration FULL_WITHIN = Duration.ofMinutes(10);
+
+    /// Who has asked for a slot.
+    public enum Owner {
+        /// The agent, which lets a member's slot give way before the disk is full, and says so
+        /// then.
+        AGENT,
+        /// The configuration, or the operator where the agent manages no slots.
+        USER,
+        UNKNOWN
+    }
 
     /// A slot that has been inactive at one position, since the WAL ended at `end`.
     private record Idle(Lsn position, Lsn end, long sinceNanos) {}
@@ -32,7 +42,7 @@ public final class IdleSlots {
     /// @param freeBytes the free space for WAL; asked only if a slot is suspect
     public void update(
             LocalPostgres seen,
-            BiPredicate<String, SlotFacts> declared,
+            BiFunction<String, SlotFacts, Owner> owners,
             LongSupplier freeBytes,
             long nowNanos) {
         if (seen instanceof LocalPostgres.Unresponsive) {
@@ -62,11 +72,13 @@ public final class IdleSlots {
                             return;
                         }
 
-                        if (!declared.test(name, slot)) {
+                        Owner owner = owners.apply(name, slot);
+                        if (owner == Owner.UNKNOWN) {
                             found.add(problem(name, "is not in the configuration"));
-                        } else if (primary.position().minus(since.end())
-                                        * ((double) FULL_WITHIN.toNanos() / nanos)
-                                > freeBytes.getAsLong()) {
+                        } else if (owner == Owner.USER
+                                && primary.position().minus(since.end())
+                                                * ((double) FULL_WITHIN.toNanos() / nanos)
+                                        > freeBytes.getAsLong()) {
                             found.add(problem(name, "would fill the disk within ten minutes"));
                         }
                     });
