@@ -73,11 +73,9 @@ public final class ServerStop {
         AGENT
     }
 
-    /// Who continues the WAL of a primary that stops.
+    /// Who outside this cluster continues the WAL of a primary that stops.
     public enum Successor {
         NONE,
-        /// A standby of this cluster, which is promoted next.
-        MEMBER,
         /// A standby cluster, whose link may be slow.
         SITE
     }
@@ -119,11 +117,9 @@ public final class ServerStop {
                     bounded ? null : order.timeout(),
                     order.timeout(),
                     true,
-                    switchover || order.reason() == PostgresTask.Stop.Reason.SHUTDOWN
-                            ? Successor.MEMBER
-                            : order.reason() == PostgresTask.Stop.Reason.DEMOTE_CLUSTER
-                                    ? Successor.SITE
-                                    : Successor.NONE,
+                    order.reason() == PostgresTask.Stop.Reason.DEMOTE_CLUSTER
+                            ? Successor.SITE
+                            : Successor.NONE,
                     switchover ? Remainder.AGENT : Remainder.THIS_RUN);
         }
     }
@@ -152,13 +148,7 @@ public final class ServerStop {
         if (how.checkpoint() && how.mode() == Mode.FAST && ready) {
             progress.detail("checkpoint");
             checkpoint(instance, how.checkpointWithin());
-            if (how.successor() == Successor.MEMBER) {
-                new SegmentSwitch(instance, time)
-                        .run(
-                                Objects.requireNonNullElse(
-                                        how.checkpointWithin(),
-                                        ShutdownWatch.stallLimit(instance)));
-            }
+
             instance.control.expectShutdown(CONTROL_WAIT);
         }
         progress.state(PostgresState.STOPPING);
