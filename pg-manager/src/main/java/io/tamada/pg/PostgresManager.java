@@ -74,13 +74,13 @@ import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.slot.LogicalSlotCopy;
 import io.tamada.pg.slot.ReplicationSlots;
 import io.tamada.pg.slot.SlotProof;
-import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.CopyMark;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.DataLocation;
+import io.tamada.pg.task.ReplayRelease;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
@@ -150,6 +150,7 @@ public final class PostgresManager implements PostgresControl {
     private final OriginFile origin;
     private final LastUpstream lastUpstream = new LastUpstream();
     private final Job flushes;
+    private final ReplayRelease replayRelease;
     private final TargetTimeline target;
     private final Tasks tasks;
     private final Delivery delivery;
@@ -202,6 +203,7 @@ public final class PostgresManager implements PostgresControl {
         standbys = new StandbyWatch(background, session, changes);
         origin = new OriginFile(background);
         flushes = background.job("copy-mark");
+        replayRelease = new ReplayRelease(background);
         firstLocation = DataLocation.of(settings.dataDir);
         instance = new PostgresInstance(settings, runner, session);
         storage =
@@ -667,19 +669,9 @@ public final class PostgresManager implements PostgresControl {
                 checkpoint.start(now);
                 yield OrderResult.DONE;
             }
-            case PostgresOrder.ResumeReplay() -> resumeReplay(now);
+            case PostgresOrder.ResumeReplay() -> replayRelease.resume(now);
             case PostgresOrder.AssumeRole(var role) -> configuration.assumeRole(now, role, by);
         };
-    }
-
-    private static OrderResult resumeReplay(PostgresInstance now) {
-        try {
-            now.sql.execute("SELECT pg_wal_replay_resume()");
-            now.sql.execute(ConflictingQueries.END);
-            return OrderResult.DONE;
-        } catch (SQLException e) {
-            return new OrderResult.Failed("could not resume WAL replay: " + Sql.problem(e));
-        }
     }
 
     @Override

@@ -37,6 +37,8 @@ class RecoveryConflictRulesTest {
         assertThat(twoSecondsLater(held()).ordered(Rule.END_CONFLICTS))
                 .isEqualTo(new PostgresOrder.ResumeReplay());
         twoSecondsLater(held().paused()).passes(Rule.END_CONFLICTS);
+        twoSecondsLater(held().config("synchronous_mode_strict", true).sync("b", "", 0))
+                .passes(Rule.END_CONFLICTS);
     }
 
     @Test
@@ -52,6 +54,10 @@ class RecoveryConflictRulesTest {
         for (Given member :
                 List.of(
                         held().config("synchronous_mode", false),
+                        held().sync("b", "", 0),
+                        held().config("synchronous_node_count", 2)
+                                .sync("b", "c", 0)
+                                .member("c", m -> m.timeline(Timeline.of(2))),
                         held().member("c", m -> m.timeline(Timeline.of(2))),
                         held().member("a", m -> m.tags(new Tags(Map.of("nosync", true)))),
                         held().member("b", m -> m.timeline(Timeline.FIRST)))) {

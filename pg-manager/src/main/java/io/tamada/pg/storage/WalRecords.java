@@ -100,6 +100,14 @@ public final class WalRecords {
         return result.isInconclusive() || parse(result.out()) != null;
     }
 
+    /// Returns the description of the first record at or after a position; empty if it is
+    /// unreadable.
+    public String describe(Timeline timeline, Lsn from, Duration atMost)
+            throws InterruptedException {
+        WalRecord record = parse(dump(timeline, from, 1, atMost).out());
+        return record == null ? "" : record.description();
+    }
+
     private CommandResult dump(Timeline timeline, Lsn start, int records, Duration atMost)
             throws InterruptedException {
         String program = data.version().atLeast(100_000) ? "pg_waldump" : "pg_xlogdump";

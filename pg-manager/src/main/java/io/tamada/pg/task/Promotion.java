@@ -22,7 +22,6 @@ import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.ShellWords;
-import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.timeline.ResentSegment;
@@ -173,11 +172,12 @@ public final class Promotion {
             ProgressMeter meter =
                     ProgressMeter.ofWork(time, () -> ServerProcesses.startup(instance));
             Deadline conflicts = Deadline.after(time, CONFLICT_WAIT);
+            ReplayBlockers blockers = new ReplayBlockers(time);
             while (inRecovery(instance)) {
                 wait.enforce();
                 if (conflicts.hasPassed() && instance.data.version().atLeast(100_000)) {
-                    endConflicts(instance);
-                    conflicts = Deadline.after(time, CONFLICT_WAIT);
+                    endConflicts(instance, blockers);
+                    conflicts = Deadline.after(time, ReplayBlockers.INTERVAL);
                 }
                 if (meter.hasStalledFor(timeout)) {
                     wanted = true;
@@ -221,9 +221,10 @@ public final class Promotion {
         }
     }
 
-    private static void endConflicts(PostgresInstance instance) throws SQLException {
+    private static void endConflicts(PostgresInstance instance, ReplayBlockers blockers)
+            throws SQLException, InterruptedException {
         try {
-            instance.sql.execute(ConflictingQueries.END);
+            boolean _ = blockers.end(instance);
         } catch (SQLException e) {
             if (!refusesQueries(instance, e)) {
                 throw e;

@@ -5,6 +5,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
+import io.tamada.ha.model.SyncState;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
@@ -49,7 +50,16 @@ public final class RecoveryConflicts {
                                         && Objects.equals(leader.timeline(), m.timeline())
                                         && AbsentStandbys.mayBeSynchronous(d, view, m))
                         .count();
-        return others < mode.wanted() && AbsentStandbys.mayBeSynchronous(d, view, me);
+        return others < needed(mode, view.sync().value())
+                && AbsentStandbys.mayBeSynchronous(d, view, me);
+    }
+
+    /// Returns for how many standbys commits wait. A primary that has gone on with fewer than the
+    /// configured number shows that in `/sync`.
+    private static int needed(ReplicationMode mode, SyncState key) {
+        return Math.max(
+                mode.isStrict() ? 1 : 0,
+                Math.min(mode.wanted(), key.standbys().size() - key.quorum()));
     }
 
     static @Nullable Decision endForCommits(DecisionContext d) {

@@ -1,0 +1,56 @@
+package io.tamada.pg.task;
+
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ConflictingQueries;
+import io.tamada.pg.sql.Sql;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/// Lets a standby's replay go on after a pause or a conflict with queries.
+public final class ReplayRelease {
+    /// The policy repeats its order for as long as commits wait.
+    private static final Duration ORDER_LASTS = Duration.ofSeconds(10);
+
+    /// A backlog may hold more conflicts, which would each wait for the next order.
+    private static final Duration NEXT_CONFLICT = Duration.ofMillis(500);
+
+    private final TimeSource time;
+    private final Job job;
+    private final ReplayBlockers blockers;
+
+    public ReplayRelease(Background background) {
+        time = background.time();
+        job = background.job("replay-blockers");
+        blockers = new ReplayBlockers(time);
+    }
+
+    /// Ends the sessions that are in the way in the background.
+    public OrderResult resume(PostgresInstance instance) {
+        try {
+            boolean blocked = "t".equals(instance.sql.one("SELECT " + ConflictingQueries.EXIST));
+            instance.sql.execute("SELECT pg_wal_replay_resume()");
+            if (blocked) {
+                job.poll(Duration.ZERO, () -> endBlockers(instance));
+            }
+            return OrderResult.DONE;
+        } catch (SQLException e) {
+            return new OrderResult.Failed("could not resume WAL replay: " + Sql.problem(e));
+        }
+    }
+
+    private void endBlockers(PostgresInstance instance) throws SQLException, InterruptedException {
+        Deadline order = Deadline.after(time, ORDER_LASTS);
+        Deadline quiet = order.within(NEXT_CONFLICT);
+        do {
+            if (blockers.end(instance)) {
+                quiet = order.within(NEXT_CONFLICT);
+            }
+            Thread.sleep(ReplayBlockers.INTERVAL);
+        } while (!quiet.hasPassed());
+    }
+}

@@ -1,0 +1,13 @@
+package io.tamada.pg;
+
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/// The same on the oldest version that shows these waits.
+@Tag("full")
+class ReplayBlockers13Test extends ReplayBlockersTest {
+    @Override
+    Map<String, ?> version() {
+        return UnpackedServer.settings("13");
+    }
+}

@@ -1,0 +1,13 @@
+package io.tamada.pg;
+
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/// The same on the newest supported version.
+@Tag("full")
+class ReplayBlockers19Test extends ReplayBlockersTest {
+    @Override
+    Map<String, ?> version() {
+        return UnpackedServer.settings("19");
+    }
+}
