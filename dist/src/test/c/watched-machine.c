@@ -8,6 +8,9 @@
  * it, and stops only if the last thing written before it was closed was a V. When its time is over
  * the machine loses its power: every process that the command has left is killed at once.
  *
+ * With WATCHDOG_SHORTEST in the environment it refuses shorter timeouts, as iTCO_wdt does. With
+ * WATCHDOG_ANY_CLOSE it lacks WDIOF_MAGICCLOSE, so that every close stops it.
+ *
  * What happens is told on standard output, in lines that begin with "watchdog:".
  */
 #define _GNU_SOURCE
@@ -110,15 +113,23 @@ static int copy(pid_t process, __u64 address, void *data, size_t size, int to_pr
 static int answer(pid_t process, unsigned request, __u64 argument) {
     struct watchdog_info info = {
         .options = WDIOF_SETTIMEOUT | WDIOF_KEEPALIVEPING | WDIOF_MAGICCLOSE, .identity = "for tests"};
-    int result;
+    const char *shortest = getenv("WATCHDOG_SHORTEST");
+    int result, wanted;
+    if (getenv("WATCHDOG_ANY_CLOSE")) {
+        info.options &= ~WDIOF_MAGICCLOSE;
+    }
     switch (request) {
     case WDIOC_GETSUPPORT:
         return copy(process, argument, &info, sizeof info, 1);
     case WDIOC_SETTIMEOUT:
-        result = copy(process, argument, &timeout, sizeof timeout, 0);
+        result = copy(process, argument, &wanted, sizeof wanted, 0);
+        if (result != 0 || (shortest && wanted < atoi(shortest))) {
+            return -EINVAL;
+        }
+        timeout = wanted;
         printf("watchdog: %d s\n", timeout);
         count_anew();
-        return result == 0 ? copy(process, argument, &timeout, sizeof timeout, 1) : result;
+        return copy(process, argument, &timeout, sizeof timeout, 1);
     case WDIOC_GETTIMEOUT:
         return copy(process, argument, &timeout, sizeof timeout, 1);
     case WDIOC_KEEPALIVE:
@@ -148,7 +159,7 @@ static void hear(int device) {
     if (count > 0) {
         last_word = words[count - 1];
         count_anew();
-    } else if (count == 0 && armed && last_word == 'V') {
+    } else if (count == 0 && armed && (last_word == 'V' || getenv("WATCHDOG_ANY_CLOSE"))) {
         puts("watchdog: stopped");
         armed = 0;
     } else if (count == 0 && armed && last_word != 0) {

@@ -146,7 +146,11 @@ public final class HaAgentBuilder {
         Mailbox renewals =
                 mailboxes != null ? mailboxes.get() : new WakeUpQueue(clock, Duration.ofSeconds(1));
         LeaseKeeper keeper =
-                new LeaseKeeper(dcs, clock, ClusterSettings.of(config).timings().ttl());
+                new LeaseKeeper(
+                        dcs,
+                        clock,
+                        ClusterSettings.of(config).timings().ttl(),
+                        watchdog::safetyMargin);
         List<Supplier<List<Problem>>> sources = List.copyOf(problems);
         EngineContext context =
                 new EngineContext(

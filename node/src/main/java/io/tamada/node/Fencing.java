@@ -37,7 +37,9 @@ final class Fencing {
         LeaseGuard guard =
                 LeaseGuard.start(
                         guardMode(local), postgres.dataDir(), postgres.serverProgram(), time);
-        return new Fencing(guard, watchdog);
+        Fencing fencing = new Fencing(guard, watchdog);
+        fencing.reload(local);
+        return fencing;
     }
 
     Watchdog asOne() {
@@ -65,7 +67,7 @@ final class Fencing {
 
     /// Applies the watchdog settings of a reloaded configuration.
     void reload(LocalConfiguration local) {
-        watchdog.reload(watchdogSettings(local));
+        watchdog.configure(local.document().section("watchdog"));
     }
 
     private static WatchdogSettings watchdogSettings(LocalConfiguration local) {

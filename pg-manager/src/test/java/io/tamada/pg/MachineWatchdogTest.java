@@ -150,6 +150,21 @@ class MachineWatchdogTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"30, -1, 15", "30, 5, 5", "30, 29, 18", "5, 5, 1", "3, -1, 0", "30, , 0"})
+    void only_a_margin_that_is_set_for_a_usable_device_ends_the_lease_early(
+            int ttl, @Nullable Integer margin, int kept) throws IOException {
+        Map<String, @Nullable Object> section =
+                new LinkedHashMap<>(Map.of("device", device.toString()));
+        section.put("safety_margin", margin);
+        try (MachineWatchdog watchdog = watchdog()) {
+            watchdog.configure(ConfigDocument.of(section));
+            assertThat(watchdog.safetyMargin(Duration.ofSeconds(ttl))).hasSeconds(kept);
+            Files.delete(device);
+            assertThat(watchdog.safetyMargin(Duration.ofSeconds(ttl))).isZero();
+        }
+    }
+
     @Test
     void a_changed_ttl_is_told_with_the_next_renewal() throws IOException {
         MachineWatchdog watchdog = watchdog("safety_margin", -1);

@@ -300,6 +300,7 @@ record ElectionWorld(
                 TaskView.IDLE,
                 List.of(),
                 me.trait != Trait.NO_WATCHDOG,
+                Duration.ZERO,
                 PostgresFacts.builder().data(data).build(),
                 UpgradeView.NONE,
                 null,

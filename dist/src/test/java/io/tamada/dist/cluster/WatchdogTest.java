@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.dist.Page;
 import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Timings;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Freezer;
+import io.tamada.testkit.server.EtcdServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +48,7 @@ class WatchdogTest {
         assertThat(told(watched)).isEmpty();
 
         cluster.switchOver(first, watched);
-        assertThat(told(watched)).first().asString().matches("2[0-5] s");
+        assertThat(told(watched)).first().asString().matches("1[0-9] s|2[0-5] s");
         cluster.awaitHealthy();
         cluster.switchOver(watched, first);
         Eventually.await("it is stopped", PATIENCE, () -> told(watched).contains("stopped"));
@@ -77,6 +79,52 @@ class WatchdogTest {
         Verdicts.await(watched, State.UNAVAILABLE, "dcs_unreachable");
         others.forEach(m -> Freezer.thaw(m.agent().orElseThrow()));
         Verdicts.awaitRecovery(cluster);
+    }
+
+    /// The driver refuses the last timeouts of the lease, as `iTCO_wdt` does.
+    @Test
+    @Tag("full")
+    void aMarginThatIsSetIsKeptWhenTheDcsIsLost() throws Exception {
+        EtcdServer etcd = clusters.etcd(folder);
+        Member member = lonePrimary(etcd, "WATCHDOG_SHORTEST=4");
+        Eventually.await("a renewal", PATIENCE, () -> told(member).size() > 12);
+
+        etcd.kill();
+        int before = told(member).size();
+        Eventually.await("an end", PATIENCE, () -> !told(member).getLast().matches("[0-9]+ s"));
+
+        List<String> after = told(member).stream().skip(before + 1L).toList();
+        assertThat(after)
+                .as("one keepalive a second, for less than half of the ttl")
+                .hasSizeLessThan(13)
+                .last()
+                .isEqualTo("stopped");
+        assertThat(member.log()).doesNotContain("Could not send a keepalive");
+    }
+
+    @Test
+    @Tag("full")
+    void aDeviceThatStopsWithTheAgentDoesNotCountAsFencing() throws Exception {
+        Member member = lonePrimary(clusters.etcd(folder), "WATCHDOG_ANY_CLOSE=1");
+        assertThat(member.log()).contains("stops when the agent dies");
+        Eventually.await(
+                "the status", () -> member.rest().get("/patroni").body().contains("unfenced"));
+
+        wrappedAgent(member).destroyForcibly();
+        Eventually.await("the device stops", () -> told(member).contains("stopped"));
+    }
+
+    private Member lonePrimary(EtcdServer etcd, String driver) throws Exception {
+        Cluster cluster =
+                clusters.in(folder).members(1).dcs(Dcs.etcd(etcd.port())).timings(TIMINGS).start();
+        Member member = cluster.awaitPrimary();
+        Path device = folder.resolve("watchdog");
+        member.stop();
+        member.edit(
+                "{watchdog: {mode: required, device: %s, safety_margin: -1}, lease_guard: off}"
+                        .formatted(device));
+        member.startBelow("env", driver, compiledMachine().toString(), device.toString());
+        return cluster.awaitPrimary();
     }
 
     enum Fault {

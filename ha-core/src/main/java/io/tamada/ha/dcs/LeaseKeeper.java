@@ -5,13 +5,14 @@ import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Holds the leader lease and computes its expiry.
 ///
 /// Let `c` be the clock reading just before an acquire or renew request is sent, and `T` the
 /// granted duration. The DCS cannot expire the lease before `c + T`. The local *lease expiry* is `c
-/// + T` minus 0.1% of `T`, to allow for clock drift.
+/// + T` minus 0.1% of `T`, to allow for clock drift, and minus the safety margin of a watchdog.
 ///
 /// Thread-safe: the HA loop acquires and releases the lease, and a separate thread renews it.
 public final class LeaseKeeper {
@@ -24,6 +25,7 @@ public final class LeaseKeeper {
 
     private final DistributedConfigStore store;
     private final TimeSource time;
+    private final UnaryOperator<Duration> safetyMargin;
     private final ReentrantLock calls = new ReentrantLock();
 
     private final AtomicReference<@Nullable HeldLease> held = new AtomicReference<>();
@@ -32,6 +34,16 @@ public final class LeaseKeeper {
     private volatile Duration ttl;
 
     public LeaseKeeper(DistributedConfigStore store, TimeSource time, Duration ttl) {
+        this(store, time, ttl, _ -> Duration.ZERO);
+    }
+
+    /// @param safetyMargin returns how much earlier a lease of a given duration expires locally
+    public LeaseKeeper(
+            DistributedConfigStore store,
+            TimeSource time,
+            Duration ttl,
+            UnaryOperator<Duration> safetyMargin) {
+        this.safetyMargin = safetyMargin;
         this.store = store;
         this.time = time;
         this.ttl = ttl;
@@ -148,8 +160,11 @@ public final class LeaseKeeper {
         return result;
     }
 
-    static long expiry(long sentNanos, Duration granted) {
-        return sentNanos + granted.minus(granted.dividedBy(RATE_BOUND)).toNanos();
+    private long expiry(long sentNanos, Duration granted) {
+        return sentNanos
+                + granted.minus(granted.dividedBy(RATE_BOUND))
+                        .minus(safetyMargin.apply(granted))
+                        .toNanos();
     }
 
     /// Releases the lease. The lease is no longer held from the start of this call, whatever the

@@ -290,6 +290,11 @@ public final class DecisionContext {
         return authority().remainingAt(seen.now());
     }
 
+    /// Returns the ttl for the [LeaseMargins] of this member's own lease.
+    public Duration effectiveTtl() {
+        return LeaseMargins.effectiveTtl(ttl(), seen.watchdogMargin());
+    }
+
     /// Returns the shutdown checkpoint; null unless the server was, or is being, shut down cleanly.
     public ControlData.@Nullable Shutdown shutdown() {
         ControlData control = seen.postgres().control();

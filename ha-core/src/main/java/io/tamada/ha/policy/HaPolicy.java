@@ -137,7 +137,13 @@ public final class HaPolicy {
         Duration atMost = hold.atMost();
         Duration left = d.entitledFor();
         if (!d.authority().isNone() && d.seen.postgres().mayAcceptWrites()) {
-            atMost = DecisionContext.shorter(atMost, left.minus(LeaseMargins.stop(d.ttl())));
+            atMost =
+                    DecisionContext.shorter(
+                            atMost, left.minus(LeaseMargins.stop(d.effectiveTtl())));
+            // A loop_wait that suits the ttl may leave no time to ask for failsafe consent.
+            if (d.seen.watchdogMargin().isPositive()) {
+                atMost = DecisionContext.shorter(atMost, d.effectiveTtl().dividedBy(3));
+            }
         }
         Instant planned = planned(d);
         if (planned != null && planned.isAfter(d.seen.wall())) {

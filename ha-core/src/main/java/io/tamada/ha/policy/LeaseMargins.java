@@ -39,13 +39,20 @@ public final class LeaseMargins {
         return stop(ttl).minus(GUARD).dividedBy(2);
     }
 
-    /// Returns the safety margin of a watchdog device. One that leaves less than three seconds
-    /// would stop a healthy primary, and is replaced by the whole seconds of [#stop].
+    /// Returns the safety margin of a watchdog device. One that would leave a renewal less time
+    /// than it has at the shortest ttl is reduced, because it would stop a healthy primary.
     ///
     /// @param configured `watchdog.safety_margin`; -1 for half of the ttl
     public static Duration watchdog(Duration ttl, long configured) {
         long margin = configured < 0 ? Math.ceilDiv(ttl.toSeconds(), 2) : configured;
-        return Duration.ofSeconds(ttl.toSeconds() - margin < 3 ? stop(ttl).toSeconds() : margin);
+        long largest = Math.max(0, ttl.toSeconds() - HaTimings.TTL_MIN) * 2 / 3;
+        return Duration.ofSeconds(Math.min(margin, largest));
+    }
+
+    /// Returns the ttl for which the other margins are computed if a watchdog's margin ends the
+    /// lease early: the one that leaves as much time after a renewal is due, at a third of the ttl.
+    public static Duration effectiveTtl(Duration ttl, Duration watchdogMargin) {
+        return ttl.minusNanos(watchdogMargin.toNanos() / 2 * 3);
     }
 
     /// Returns how long a request to another member may take.

@@ -17,6 +17,7 @@ import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.upgrade.UpgradeView;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// @param task the background task
 /// @param requests the pending operator requests, oldest first
 /// @param watchdogHealthy false if a required watchdog is unavailable
+/// @param watchdogMargin how much earlier the lease and failsafe consent end for the watchdog
 /// @param facts what else is known about the server and its data
 /// @param upgrade the state of a major upgrade
 /// @param site the site of the local member; null for none
@@ -57,6 +59,7 @@ public record Observation(
         TaskView task,
         List<PendingRequest> requests,
         boolean watchdogHealthy,
+        Duration watchdogMargin,
         PostgresFacts facts,
         UpgradeView upgrade,
         @Nullable String site,
@@ -69,7 +72,8 @@ public record Observation(
 
     public Observation {
         requests = List.copyOf(requests);
-        // Journals of earlier releases do not have this.
+        // Journals of earlier releases do not have these.
+        watchdogMargin = Objects.requireNonNullElse(watchdogMargin, Duration.ZERO);
         upgrade = Objects.requireNonNullElse(upgrade, UpgradeView.NONE);
     }
 
@@ -88,6 +92,7 @@ public record Observation(
                 task,
                 List.of(),
                 watchdogHealthy,
+                watchdogMargin,
                 facts,
                 upgrade,
                 site,

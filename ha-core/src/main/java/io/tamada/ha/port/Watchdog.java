@@ -1,6 +1,8 @@
 package io.tamada.ha.port;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An external fencing mechanism that stops the host or the server if this process hangs.
@@ -15,6 +17,14 @@ public interface Watchdog extends AutoCloseable {
     /// is granted or renewed, or failsafe consent is obtained. May be called from several threads,
     /// and before the watchdog is armed.
     void keepAlive(long edgeNanos);
+
+    /// Returns how long before a lease of this duration expires in the DCS this watchdog must have
+    /// fired. The engine takes the lease and failsafe consent to end that much earlier, also in
+    /// [#keepAlive], so that it stops the server first. It must leave time for the renewal that is
+    /// due after a third of the ttl.
+    default Duration safetyMargin(Duration ttl) {
+        return Duration.ZERO;
+    }
 
     /// Called in every HA cycle in which fencing is needed. A watchdog that counts down from its
     /// last keepalive, such as a device, restarts its timer up to the known lease expiry. The lease
@@ -63,6 +73,11 @@ public interface Watchdog extends AutoCloseable {
             public void keepAlive(long edgeNanos) {
                 first.keepAlive(edgeNanos);
                 second.keepAlive(edgeNanos);
+            }
+
+            @Override
+            public Duration safetyMargin(Duration ttl) {
+                return Collections.max(List.of(first.safetyMargin(ttl), second.safetyMargin(ttl)));
             }
 
             @Override

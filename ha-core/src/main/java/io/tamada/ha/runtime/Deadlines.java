@@ -2,6 +2,7 @@ package io.tamada.ha.runtime;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.policy.LeaseMargins;
+import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -19,9 +20,11 @@ final class Deadlines {
 
     private final TimeSource time;
     private final Supplier<@Nullable Long> expiry;
+    private final Watchdog watchdog;
 
     /// @param expiry until when this member may accept writes; null if it may not
-    Deadlines(TimeSource time, Supplier<@Nullable Long> expiry) {
+    Deadlines(TimeSource time, Supplier<@Nullable Long> expiry, Watchdog watchdog) {
+        this.watchdog = watchdog;
         this.time = time;
         this.expiry = expiry;
     }
@@ -74,8 +77,13 @@ final class Deadlines {
         Long until = expiry.get();
         return until == null
                 ? null
-                : Duration.ofNanos(until - time.nanos())
-                        .minus(LeaseMargins.stop(settings.timings().ttl()));
+                : Duration.ofNanos(until - time.nanos()).minus(stopMargin(settings));
+    }
+
+    /// Returns how long before the end of its authority this member begins to stop PostgreSQL.
+    Duration stopMargin(ClusterSettings settings) {
+        Duration ttl = settings.timings().ttl();
+        return LeaseMargins.stop(LeaseMargins.effectiveTtl(ttl, watchdog.safetyMargin(ttl)));
     }
 
     private static Duration atLeast(Duration least, Duration d) {

@@ -1,7 +1,6 @@
 package io.tamada.ha.runtime;
 
 import io.tamada.ha.policy.Evidence;
-import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.port.Mailbox.WakeReason;
@@ -30,7 +29,7 @@ final class InitialDcsWait {
         long nextLogNanos = context.time().nanos();
         while (!observer.isLeaving()) {
             long now = context.time().nanos();
-            Duration stop = LeaseMargins.stop(observer.settings().timings().ttl());
+            Duration stop = observer.deadlines().stopMargin(observer.settings());
             if (!neverManaged && (lease == null || lease - now <= stop.toNanos())) {
                 return true;
             }

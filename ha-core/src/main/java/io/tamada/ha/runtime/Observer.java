@@ -75,7 +75,7 @@ final class Observer {
         this.requests = requests;
         this.voteState = voteState;
         this.upgrades = new UpgradeObserver(context);
-        this.deadlines = new Deadlines(context.time(), this::expiryNanos);
+        this.deadlines = new Deadlines(context.time(), this::expiryNanos, context.watchdog());
         this.ownConfig = context.ownConfig();
         this.settings = ClusterSettings.of(ownConfig);
     }
@@ -182,6 +182,7 @@ final class Observer {
                         task,
                         requests.pending(),
                         context.watchdog().isHealthy(),
+                        context.watchdog().safetyMargin(settings.timings().ttl()),
                         facts,
                         upgrade,
                         site,

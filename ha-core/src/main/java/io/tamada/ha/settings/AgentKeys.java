@@ -259,7 +259,7 @@ public final class AgentKeys {
                     5,
                     -1,
                     Integer.MAX_VALUE,
-                    "Number of seconds before lease expiry at which the watchdog fires. -1 means half of `ttl`. A margin that leaves less than 3 s is replaced by a fifth of `ttl`, from 1 to 5 s.");
+                    "Number of seconds before lease expiry at which the watchdog fires. -1 means half of `ttl`. If it is set, PostgreSQL is stopped before then; at most two thirds of `ttl` less 2 s are used. The default is given up at the end of a lease.");
 
     public static final Choice WATCHDOG_DRIVER =
             new Choice(

@@ -707,6 +707,7 @@ final class Given {
                 task,
                 requests,
                 watchdogHealthy,
+                watchdogMargin,
                 PostgresFacts.builder()
                         .storageFault(storage)
                         .missingWal(missingWal)
@@ -738,6 +739,7 @@ final class Given {
     boolean commitsWait;
     boolean asynchronousDefaults;
     boolean recoveryConflict;
+    Duration watchdogMargin = Duration.ZERO;
     boolean copied;
     boolean upstreamInService;
     boolean refusesQueries;

@@ -16,6 +16,7 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +89,27 @@ class OutageRulesTest {
                 new Stop(Stop.Mode.FAST, false, Duration.ofMillis(2250), Stop.Reason.STORE_SILENT));
         assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
         assertThat(turn.memory().steppingDown()).isNotNull();
+    }
+
+    @Test
+    void a_watchdog_margin_shortens_the_stop_and_the_consent() {
+        Given renewing = leader(Duration.ofSeconds(4));
+        Given late = leader(Duration.ofMillis(1500));
+        Given consented = failsafe(Duration.ofSeconds(4)).consents("b").consents("c");
+        List.of(renewing, late, consented)
+                .forEach(each -> each.watchdogMargin = Duration.ofSeconds(15));
+
+        renewing.turn().goes(Rule.STORE_SILENT_LEASE_LASTS);
+        late.turn()
+                .begins(
+                        Rule.STOP_BEFORE_EDGE,
+                        new Stop(
+                                Stop.Mode.FAST,
+                                false,
+                                Duration.ofMillis(500),
+                                Stop.Reason.STORE_SILENT));
+        assertThat(consented.turn().memory().lease().consentUntilNanos())
+                .isEqualTo(given().now + Duration.ofSeconds(15).toNanos());
     }
 
     @Test

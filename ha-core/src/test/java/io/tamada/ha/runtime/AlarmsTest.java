@@ -109,6 +109,7 @@ class AlarmsTest {
                         TaskView.IDLE,
                         List.of(),
                         true,
+                        Duration.ZERO,
                         PostgresFacts.builder()
                                 .storageFault(
                                         storageFault == null

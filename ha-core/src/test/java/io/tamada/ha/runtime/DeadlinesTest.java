@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,7 +20,7 @@ class DeadlinesTest {
 
     private long now = 1_000_000_000L;
     private @Nullable Long expiry;
-    private final Deadlines deadlines = new Deadlines(new Clock(), () -> expiry);
+    private final Deadlines deadlines = new Deadlines(new Clock(), () -> expiry, Watchdog.NONE);
 
     private final class Clock implements TimeSource {
         @Override

@@ -102,7 +102,8 @@ final class FencingCheck implements Check {
 
     private static void margin(DiagnosticContext context, List<Diagnosis> found) {
         Duration ttl = context.cluster().timings().ttl();
-        long given = Values.integer(context.text("watchdog", "safety_margin")).orElse(-1);
+        long set = Values.integer(context.text("watchdog", "safety_margin")).orElse(0);
+        long given = set < 0 ? ttl.toSeconds() / 2 : set;
         long used = LeaseMargins.watchdog(ttl, given).toSeconds();
         if (used < given) {
             found.add(
@@ -112,7 +113,7 @@ final class FencingCheck implements Check {
                                     .formatted(
                                             context.named("watchdog", "safety_margin"),
                                             ttl.toSeconds()),
-                            "the watchdog would fire on a healthy host, so a margin of "
+                            "it leaves too little time to renew the lease, so a margin of "
                                     + used
                                     + " s is used",
                             "remove the setting, decrease safety_margin, or increase ttl"));

@@ -24,6 +24,7 @@ import io.tamada.testkit.JournalReplay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -88,6 +89,7 @@ class JournalFileTest {
                 TaskView.IDLE,
                 List.of(),
                 true,
+                Duration.ZERO,
                 PostgresFacts.builder().build(),
                 UpgradeView.NONE,
                 null,

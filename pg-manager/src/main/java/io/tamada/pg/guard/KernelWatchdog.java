@@ -60,10 +60,15 @@ final class KernelWatchdog implements WatchdogDevice {
         file.write("1");
     }
 
+    /// Linux stops any other device whenever it is closed.
     @Override
-    public boolean disarm() throws IOException {
-        file.magicClose();
+    public boolean outlivesAgent() {
         return (options & MAGIC_CLOSE) != 0;
+    }
+
+    @Override
+    public void disarm() throws IOException {
+        file.magicClose();
     }
 
     @Override

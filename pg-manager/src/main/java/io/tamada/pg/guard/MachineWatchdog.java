@@ -1,8 +1,11 @@
 package io.tamada.pg.guard;
 
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.HaTimings;
+import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.guard.WatchdogSettings.Mode;
 import java.io.IOException;
@@ -30,6 +33,10 @@ public final class MachineWatchdog implements Watchdog {
     private final TimerRecord record;
     private WatchdogSettings settings;
     private WatchdogSettings inUse;
+
+    /// [WatchdogSettings] cannot tell the default margin from the same number in a user's file.
+    private boolean marginIsWritten;
+
     private @Nullable WatchdogDevice device;
     private Duration ttl = Duration.ZERO;
     private boolean wanted;
@@ -64,8 +71,36 @@ public final class MachineWatchdog implements Watchdog {
     /// Replaces the settings. An armed watchdog applies them at the next keepalive.
     public synchronized void reload(WatchdogSettings changed) {
         settings = changed;
+        marginIsWritten = false;
         failed = false;
         problem = "";
+    }
+
+    /// The same with the `watchdog` section, whose `safety_margin` is kept even if it equals the
+    /// default.
+    public synchronized void configure(ConfigDocument section) {
+        reload(WatchdogSettings.of(section));
+        marginIsWritten = section.at("safety_margin") != null;
+    }
+
+    /// Without a device there is nothing to keep a margin for.
+    @Override
+    public synchronized Duration safetyMargin(Duration lease) {
+        return keepsMargin(settings) && settings.mode() != Mode.OFF && isUsable()
+                ? LeaseMargins.watchdog(lease, settings.safetyMarginSeconds())
+                : Duration.ZERO;
+    }
+
+    private boolean keepsMargin(WatchdogSettings given) {
+        return marginIsWritten
+                || given.safetyMarginSeconds() != AgentKeys.WATCHDOG_SAFETY_MARGIN.defaultValue();
+    }
+
+    private WatchdogTimetable timetable(WatchdogSettings given, Duration lease) {
+        return keepsMargin(given)
+                ? WatchdogTimetable.keeping(
+                        LeaseMargins.watchdog(lease, given.safetyMarginSeconds()), lease)
+                : WatchdogTimetable.byDefault(lease);
     }
 
     /// Returns why a member that can lead now could not with these settings and this `ttl`; null if
@@ -74,20 +109,23 @@ public final class MachineWatchdog implements Watchdog {
         if (changed.mode() != Mode.REQUIRED || !isHealthy()) {
             return null;
         }
-        int longest = WatchdogTimetable.of(changed, changedTtl).longest();
+        int longest = timetable(changed, changedTtl).longest();
         try {
             if (device != null && isSameDevice(changed)) {
-                if (!device.canSetTimeout()) {
-                    check(counting, longest, changed);
+                if (counting > longest) {
+                    counting = shortest(device, longest, longest);
+                    int possible = counting;
+                    restartTimer(device);
+                    check(possible, longest, changed);
                 }
             } else if (!Files.isWritable(changed.device())) {
                 throw new IOException("it does not exist, or this user cannot write to it");
             } else if (wanted && device == null) {
                 WatchdogDevice tried = WatchdogDevice.open(changed.driver(), changed.device());
                 try {
-                    check(tried.adjust(longest), longest, changed);
+                    check(shortest(tried, longest, longest), longest, changed);
                 } finally {
-                    boolean _ = tried.disarm();
+                    tried.disarm();
                 }
             }
             return null;
@@ -110,19 +148,21 @@ public final class MachineWatchdog implements Watchdog {
             return;
         }
         try {
-            WatchdogTimetable timetable = WatchdogTimetable.of(settings, ttl);
+            WatchdogTimetable timetable = timetable(settings, ttl);
             WatchdogDevice opened = WatchdogDevice.open(settings.driver(), settings.device());
             inUse = settings;
             device = opened;
             record.opened(settings.device());
             // Without a lease, it is armed for a promotion that will acquire one.
             counting =
-                    opened.adjust(
+                    shortest(
+                            opened,
                             left() > 0
                                     ? Math.max(
                                             WatchdogTimetable.TIMEOUT_MIN,
                                             timetable.timeout(left(), 0))
-                                    : timetable.longest());
+                                    : timetable.longest(),
+                            timetable.longest());
             check(counting, timetable.longest(), settings);
             feed(opened);
             keepaliveAtNanos = time.nanos() + WatchdogTimetable.untilKeepalive(left());
@@ -140,9 +180,21 @@ public final class MachineWatchdog implements Watchdog {
                             + " with a timeout of "
                             + counting
                             + " s");
+            if (!opened.outlivesAgent()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "Watchdog {0} stops when the agent dies, because its driver lacks magic close: only the lease guard fences a killed agent",
+                        settings.device());
+            }
         } catch (IOException e) {
             giveUp(Errors.text(e));
         }
+    }
+
+    /// Returns the timeout that the device has after an attempt to set one of this range.
+    private static int shortest(WatchdogDevice opened, int least, int most) throws IOException {
+        boolean _ = opened.adjust(least, most);
+        return opened.timeout();
     }
 
     private static void check(int timeout, int longest, WatchdogSettings settings)
@@ -233,7 +285,7 @@ public final class MachineWatchdog implements Watchdog {
 
     /// Restarts the timer, unless it would then fire after the lease expires.
     private void restartTimer(WatchdogDevice armed) {
-        WatchdogTimetable timetable = WatchdogTimetable.of(settings, ttl);
+        WatchdogTimetable timetable = timetable(settings, ttl);
         long now = time.nanos();
         long left = expiryNanos - now;
         keepaliveAtNanos = now + WatchdogTimetable.untilKeepalive(left);
@@ -242,13 +294,19 @@ public final class MachineWatchdog implements Watchdog {
             return;
         }
         try {
-            if (counting != due) {
-                counting = armed.adjust(due);
+            boolean restarted =
+                    counting != due
+                            && armed.adjust(due, Math.min(left / SECOND, timetable.longest()));
+            if (restarted) {
+                counting = armed.timeout();
             }
-            // A device that cannot count so little is still better than none.
-            if (armed.canSetTimeout()
-                    || counting * SECOND <= left
-                    || counting > timetable.longest()) {
+            // A device that cannot count so little uses some of the margin, rather than fire before
+            // the guard's turn. One that does not fit the lease at all is still better than none.
+            long spare =
+                    firesAtNanos - now < left - LeaseMargins.KILL.toNanos()
+                            ? safetyMargin(ttl).toNanos()
+                            : 0;
+            if (restarted || counting * SECOND <= left + spare || counting > timetable.longest()) {
                 feed(armed);
             }
         } catch (IOException e) {
@@ -301,13 +359,7 @@ public final class MachineWatchdog implements Watchdog {
         }
         notifyAll();
         try {
-            if (!armed.disarm()) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "Watchdog {0} cannot be disarmed: the host will be reset unless "
-                                + "another process takes over the device",
-                        inUse.device());
-            }
+            armed.disarm();
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
@@ -320,14 +372,16 @@ public final class MachineWatchdog implements Watchdog {
 
     @Override
     public synchronized boolean isHealthy() {
-        return settings.mode() != Mode.REQUIRED
-                || device != null
-                || (Files.isWritable(settings.device()) && !isThoughtUnusable());
+        return settings.mode() != Mode.REQUIRED || isUsable();
+    }
+
+    private boolean isUsable() {
+        return device != null || (Files.isWritable(settings.device()) && !isThoughtUnusable());
     }
 
     @Override
     public synchronized boolean isFencing() {
-        return device != null;
+        return device != null && device.outlivesAgent();
     }
 
     @Override

@@ -38,9 +38,13 @@ final class TestingWatchdog implements WatchdogDevice {
     }
 
     @Override
-    public boolean disarm() throws IOException {
-        file.magicClose();
+    public boolean outlivesAgent() {
         return true;
+    }
+
+    @Override
+    public void disarm() throws IOException {
+        file.magicClose();
     }
 
     @Override

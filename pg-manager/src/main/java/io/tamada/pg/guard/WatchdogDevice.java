@@ -29,22 +29,31 @@ interface WatchdogDevice {
     /// Returns the timeout in seconds.
     int timeout() throws IOException;
 
-    /// Sets the timeout if that is possible, and returns the one in effect.
-    default int adjust(int seconds) throws IOException {
-        if (canSetTimeout()) {
-            setTimeout(seconds);
+    /// Sets the shortest timeout of a range that the device accepts, which restarts its timer.
+    /// Drivers have limits that no call reports: that of `iTCO_wdt` is 3 to 5 s.
+    ///
+    /// @return false if it accepts none
+    default boolean adjust(int least, long most) {
+        for (int seconds = least; canSetTimeout() && seconds <= Math.max(least, most); seconds++) {
+            try {
+                setTimeout(seconds);
+                return true;
+            } catch (IOException _) {
+                // A device that has failed shows that at the next call.
+            }
         }
-        return timeout();
+        return false;
     }
 
     /// Restarts the timer.
     void keepAlive() throws IOException;
 
-    /// Stops the timer and closes the device.
-    ///
-    /// @return false if the device cannot be stopped and its timer keeps running
-    boolean disarm() throws IOException;
+    /// Whether the timer runs on when the process that holds the device dies.
+    boolean outlivesAgent();
 
-    /// Closes the device and leaves its timer running.
+    /// Stops the timer and closes the device.
+    void disarm() throws IOException;
+
+    /// Closes the device as the death of this process would.
     void abandon();
 }

@@ -1,16 +1,17 @@
 package io.tamada.pg.guard;
 
 import io.tamada.ha.policy.LeaseMargins;
+import io.tamada.ha.settings.AgentKeys;
 import java.time.Duration;
 
 /// Fits the timeout of a device, which counts whole seconds, into the rest of the lease.
 ///
-/// Keepalives are due whole seconds before [LeaseMargins#DEVICE]. While the lease is long, the
-/// device keeps its safety margin. It then gives the margin up, to fire after the agent and the
-/// lease guard have had their turns.
+/// Keepalives are due whole seconds before [LeaseMargins#DEVICE]. A margin that the user has set is
+/// already taken off the lease. The default margin is not: the device keeps it while the lease is
+/// long, and then gives it up, to fire after the agent and the lease guard have had their turns.
 ///
 /// @param longest the timeout after a renewal, in seconds
-/// @param margin the safety margin, in seconds
+/// @param margin the margin that is given up, in seconds
 record WatchdogTimetable(int longest, long margin) {
 
     /// The interval of the keepalives and the lease guard's margin, rounded up.
@@ -25,9 +26,18 @@ record WatchdogTimetable(int longest, long margin) {
     private static final long SECOND = 1_000_000_000L;
     private static final long LEAD = LeaseMargins.DEVICE.toNanos();
 
-    static WatchdogTimetable of(WatchdogSettings settings, Duration ttl) {
-        long margin = LeaseMargins.watchdog(ttl, settings.safetyMarginSeconds()).toSeconds();
-        return new WatchdogTimetable(Math.clamp(ttl.toSeconds() - margin, 1, TIMEOUT_MAX), margin);
+    static WatchdogTimetable keeping(Duration margin, Duration ttl) {
+        return new WatchdogTimetable(longest(ttl, margin.toSeconds()), 0);
+    }
+
+    static WatchdogTimetable byDefault(Duration ttl) {
+        long usual = AgentKeys.WATCHDOG_SAFETY_MARGIN.defaultValue();
+        long margin = ttl.toSeconds() - usual < LAST ? LeaseMargins.stop(ttl).toSeconds() : usual;
+        return new WatchdogTimetable(longest(ttl, margin), margin);
+    }
+
+    private static int longest(Duration ttl, long margin) {
+        return Math.clamp(ttl.toSeconds() - margin, 1, TIMEOUT_MAX);
     }
 
     /// Returns the timeout to set now; less than 1 if the timer must be left alone.

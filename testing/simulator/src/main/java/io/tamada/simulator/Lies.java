@@ -275,6 +275,7 @@ final class Lies {
                 o.task(),
                 o.requests(),
                 o.watchdogHealthy(),
+                o.watchdogMargin(),
                 o.facts(),
                 o.upgrade(),
                 o.site(),

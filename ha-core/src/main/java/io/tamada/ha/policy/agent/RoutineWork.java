@@ -80,7 +80,7 @@ public final class RoutineWork {
         return !d.seen.postgres().mayAcceptWrites()
                 || !d.permits(Rule.STOP_BEFORE_EDGE)
                 || hold.rule() == Rule.LEADS_BY_CONSENT
-                || d.entitledFor().compareTo(LeaseMargins.stop(d.ttl()).plus(ORDER)) > 0;
+                || d.entitledFor().compareTo(LeaseMargins.stop(d.effectiveTtl()).plus(ORDER)) > 0;
     }
 
     private static @Nullable Decision withoutDcs(DecisionContext d) {

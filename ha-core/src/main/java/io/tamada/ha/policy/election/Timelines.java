@@ -78,7 +78,9 @@ public final class Timelines {
                 || !unused.own().equals(now.reservation())
                 || d.seen.data().newestTimeline() >= unused.own().timeline().value()
                 || lease == null
-                || lease.remainingAt(d.seen.now()).compareTo(LeaseMargins.promotion(d.ttl())) < 0
+                || lease.remainingAt(d.seen.now())
+                                .compareTo(LeaseMargins.promotion(d.effectiveTtl()))
+                        < 0
                 || !d.notYet(Rule.WITHDRAW_TIMELINE)) {
             return null;
         }

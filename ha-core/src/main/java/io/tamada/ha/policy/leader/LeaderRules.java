@@ -152,7 +152,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
             return giveUp("pre_promote");
         }
         Duration left = lease.remainingAt(d.seen.now());
-        if (left.compareTo(LeaseMargins.promotion(d.ttl())) < 0) {
+        if (left.compareTo(LeaseMargins.promotion(d.effectiveTtl())) < 0) {
             return d.holdFor(SOON, Rule.LEASE_TOO_SHORT_TO_PROMOTE, left.toMillis());
         }
         return d.first(

@@ -96,7 +96,10 @@ public record LeaseState(
     }
 
     static void consented(DecisionContext d, Duration duration) {
-        lasts(d, d.memory.lease.askedNanos + duration.toNanos(), d.memory.lease.graceUntilNanos);
+        lasts(
+                d,
+                d.memory.lease.askedNanos + duration.minus(d.seen.watchdogMargin()).toNanos(),
+                d.memory.lease.graceUntilNanos);
     }
 
     public static void releases(DecisionContext d) {

@@ -53,7 +53,7 @@ public record OutageRules(DecisionContext d, String problem) {
         if (consent != null) {
             return consent;
         }
-        return left.compareTo(LeaseMargins.stop(d.ttl())) > 0
+        return left.compareTo(LeaseMargins.stop(d.effectiveTtl())) > 0
                 ? d.holdFor(SOON, Rule.STORE_SILENT_LEASE_LASTS, left.toSeconds(), problem)
                 : stop(left);
     }
@@ -143,7 +143,7 @@ public record OutageRules(DecisionContext d, String problem) {
             return null;
         }
         LeaseState.consented(d, lasts);
-        Duration again = DecisionContext.shorter(d.loopWait(), d.ttl().dividedBy(4));
+        Duration again = DecisionContext.shorter(d.loopWait(), d.effectiveTtl().dividedBy(4));
         return d.holdFor(again, Rule.LEADS_BY_CONSENT, problem);
     }
 
@@ -189,7 +189,7 @@ public record OutageRules(DecisionContext d, String problem) {
                         && stop.reason() == Stop.Reason.STORE_SILENT;
         Duration last =
                 stopping && !escalates
-                        ? LeaseMargins.GUARD.plus(LeaseMargins.fastStop(d.ttl()))
+                        ? LeaseMargins.GUARD.plus(LeaseMargins.fastStop(d.effectiveTtl()))
                         : LeaseMargins.GUARD;
         if (left.compareTo(last) <= 0 || (d.seen.task() instanceof TaskView.Running && !stopping)) {
             return d.fence(Rule.FENCE_AT_EDGE, problem);
@@ -198,7 +198,7 @@ public record OutageRules(DecisionContext d, String problem) {
             Duration again = DecisionContext.shorter(left.minus(last), Duration.ofMillis(200));
             return d.holdFor(again, Rule.STOPS_BEFORE_EDGE);
         }
-        Duration limit = LeaseMargins.fastStop(d.ttl());
+        Duration limit = LeaseMargins.fastStop(d.effectiveTtl());
         var stop = new Stop(Stop.Mode.FAST, false, limit, Stop.Reason.STORE_SILENT);
         return d.begin(Rule.STOP_BEFORE_EDGE, stop, problem);
     }

@@ -138,7 +138,7 @@ public final class VanishedLease {
     /// @return null if it must stop
     public static @Nullable Decision tryAgain(DecisionContext d) {
         long until = d.memory.lease.graceUntilNanos();
-        return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.ttl()).toNanos()
+        return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.effectiveTtl()).toNanos()
                 ? d.holdFor(Duration.ofMillis(500), Rule.RETAKE_LEASE_AGAIN)
                 : null;
     }

@@ -63,7 +63,7 @@ public final class Votes {
     /// Whether this primary still has failsafe consent.
     private static boolean isConsentedTo(DecisionContext d) {
         long until = d.seen.memory().lease().consentUntilNanos();
-        return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.ttl()).toNanos();
+        return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.effectiveTtl()).toNanos();
     }
 
     /// Whether all other members in the list responded in this HA cycle as standbys, or stopped

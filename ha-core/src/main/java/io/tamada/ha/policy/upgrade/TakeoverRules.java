@@ -192,7 +192,7 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
         if (d.seen.postgres().isUp()) {
             return act.await("the server to accept connections");
         }
-        if (d.entitledFor().compareTo(LeaseMargins.stop(d.ttl())) <= 0) {
+        if (d.entitledFor().compareTo(LeaseMargins.stop(d.effectiveTtl())) <= 0) {
             return act.await("a renewal of the leader lease");
         }
         return d.first(

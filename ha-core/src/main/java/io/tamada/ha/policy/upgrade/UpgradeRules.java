@@ -178,7 +178,7 @@ public final class UpgradeRules {
         if (mine && d.notYet(Rule.UPGRADE_ACQUIRES)) {
             return act.acquire();
         }
-        return d.entitledFor().compareTo(LeaseMargins.stop(d.ttl())) <= 0
+        return d.entitledFor().compareTo(LeaseMargins.stop(d.effectiveTtl())) <= 0
                         && d.notYet(Rule.FENCE_WITHOUT_LEASE)
                 ? d.fence(Rule.FENCE_WITHOUT_LEASE)
                 : null;
