@@ -28,7 +28,9 @@ final class RestartSettings {
         for (List<String> path : paths(catalogue)) {
             String[] keys = path.toArray(String[]::new);
             ConfigDocument old = withoutReloaded(catalogue, path, before);
-            if (!sameText(old.at(keys), withoutReloaded(catalogue, path, changed).at(keys))) {
+            if ((before.at(keys) == null) != (changed.at(keys) == null)
+                    || !sameText(
+                            old.at(keys), withoutReloaded(catalogue, path, changed).at(keys))) {
                 waiting.add(String.join(".", path));
                 result = ConfigDocument.of(with(result.root(), path, before.at(keys)));
             }

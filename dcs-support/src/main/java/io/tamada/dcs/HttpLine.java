@@ -69,6 +69,13 @@ public final class HttpLine implements AutoCloseable {
     /// @param tls the TLS context; null to use the Java runtime's trust store
     /// @param connecting the connection timeout
     public HttpLine(@Nullable SSLContext tls, Duration connecting) {
+        // Empty parameters keep the context's defaults, without loading it now.
+        this(tls, connecting, new SSLParameters());
+    }
+
+    /// Creates a client with TLS parameters, such as the name of a server that URLs give by
+    /// address.
+    public HttpLine(@Nullable SSLContext tls, Duration connecting, SSLParameters parameters) {
         this.builder =
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
@@ -78,8 +85,7 @@ public final class HttpLine implements AutoCloseable {
                         .executor(threads)
                         .sslContext(
                                 tls != null ? tls : TlsManagers.deferred(SSLContext::getDefault))
-                        // Empty parameters keep the context's defaults, without loading it now.
-                        .sslParameters(new SSLParameters());
+                        .sslParameters(parameters);
         this.client = builder.build();
     }
 

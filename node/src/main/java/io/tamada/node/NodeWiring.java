@@ -168,11 +168,23 @@ final class NodeWiring {
         Reloaded everywhere =
                 next -> {
                     fencing.checkReload(next, agent.status());
+                    // An embedded DCS rejects another group by itself.
+                    if (store.servers().isEmpty()
+                            && DcsAddresses.differ(
+                                    providers.forSection(next.storeSection()),
+                                    live.given(),
+                                    next)) {
+                        DcsAddresses.check(
+                                next.storeSection(),
+                                store(next, agent.status().settings(), null, next.citusGroup()),
+                                agent::status,
+                                time);
+                    }
+                    store.reload(next.document().section(next.storeSection()));
                     host.configure(next);
                     if (journal != null) {
                         journal.redact(new Redactor(next.secrets()));
                     }
-                    store.reload(next.document().section(next.storeSection()));
                     fencing.reload(next);
                     server.readFilesAgain();
                 };

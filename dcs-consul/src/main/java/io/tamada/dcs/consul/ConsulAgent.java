@@ -3,6 +3,7 @@ package io.tamada.dcs.consul;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.time.Deadline;
 import java.math.BigInteger;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,10 @@ final class ConsulAgent implements AutoCloseable {
 
     void use(@Nullable String token) {
         transport.use(token);
+    }
+
+    void moveTo(URI address) {
+        transport.moveTo(address);
     }
 
     // ---- keys

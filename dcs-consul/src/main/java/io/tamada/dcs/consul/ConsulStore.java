@@ -70,7 +70,9 @@ final class ConsulStore implements KeyValueStore {
 
     @Override
     public void reload(ConfigDocument section) {
-        agent.use(ConsulSettings.of(section).token());
+        ConsulSettings changed = ConsulSettings.of(section);
+        agent.moveTo(changed.address());
+        agent.use(changed.token());
     }
 
     @Override

@@ -41,17 +41,20 @@ final class SectionSettings {
                                     "host",
                                     Kind.TEXT,
                                     "Address of the Consul agent, as host or host:port.")
-                            .or(ConsulSettings.HOST + ":" + ConsulSettings.PORT),
+                            .or(ConsulSettings.HOST + ":" + ConsulSettings.PORT)
+                            .asReloadable(),
                     StoreSetting.of(
                                     "port",
                                     Kind.PORT,
                                     "Port of the Consul agent, if host does not include one.")
-                            .or(Integer.toString(ConsulSettings.PORT)),
+                            .or(Integer.toString(ConsulSettings.PORT))
+                            .asReloadable(),
                     SCHEME,
                     StoreSetting.of(
-                            "url",
-                            Kind.TEXT,
-                            "URL of the Consul agent. Overrides host, port and scheme."),
+                                    "url",
+                                    Kind.TEXT,
+                                    "URL of the Consul agent. Overrides host, port and scheme.")
+                            .asReloadable(),
                     StoreSetting.of(
                                     "token",
                                     Kind.TEXT,

@@ -1,13 +1,18 @@
 package io.tamada.dcs.consul;
 
 import com.google.common.net.HostAndPort;
+import io.tamada.dcs.HostAddresses;
 import io.tamada.dcs.UrlHost;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +47,9 @@ final class Transport implements AutoCloseable {
 
     private static final ScopedValue<Route> ROUTE = ScopedValue.newInstance();
 
-    private final URI address;
+    private final TimeSource time = new SystemTime();
+    private final HostAddresses addresses = new HostAddresses(time);
+    private volatile URI address;
     private final Consul consul;
     private volatile @Nullable String token;
     private OkHttpClient client;
@@ -61,6 +68,7 @@ final class Transport implements AutoCloseable {
                 new OkHttpClient.Builder()
                         .followRedirects(false)
                         .proxy(Proxy.NO_PROXY)
+                        .dns(this::lookUp)
                         .connectTimeout(CONNECT_MAX)
                         .readTimeout(Duration.ZERO)
                         .writeTimeout(Duration.ZERO);
@@ -77,8 +85,30 @@ final class Transport implements AutoCloseable {
         this.client = http.build();
     }
 
+    /// OkHttp tries the next address when one has not accepted the connection within 250 ms.
+    private List<InetAddress> lookUp(String host) throws UnknownHostException {
+        try {
+            List<InetAddress> found = addresses.of(host, Deadline.after(time, CONNECT_MAX));
+            if (!found.isEmpty()) {
+                return found;
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        throw new UnknownHostException(host);
+    }
+
     void use(@Nullable String changedToken) {
         token = changedToken;
+    }
+
+    /// @throws IllegalArgumentException if the protocol differs
+    void moveTo(URI changed) {
+        if (!changed.getScheme().equals(address.getScheme())) {
+            throw new IllegalArgumentException(
+                    "consul.url: a change of the protocol needs a restart of the agent");
+        }
+        address = changed;
     }
 
     <T> Answer<T> send(Call<T> call, Deadline by) throws InterruptedException {

@@ -21,9 +21,10 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.grpc.stub.MetadataUtils;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.model.Errors;
-import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,22 +78,12 @@ final class Channels implements AutoCloseable {
     /// @throws UncheckedIOException if the TLS files are unusable or the host name cannot be
     ///   resolved
     /// @throws IllegalStateException if closed
-    ManagedChannel to(Endpoint endpoint, Deadline by) throws InterruptedException {
-        ManagedChannel channel = existing(endpoint);
-        return channel != null ? channel : opened(endpoint, endpoint.dialed(by));
-    }
-
-    private synchronized ManagedChannel opened(Endpoint endpoint, Endpoint dialed) {
-        ManagedChannel channel = existing(endpoint);
-        return channel != null ? channel : open.computeIfAbsent(endpoint, _ -> connect(dialed));
-    }
-
-    private synchronized @Nullable ManagedChannel existing(Endpoint endpoint) {
+    synchronized ManagedChannel to(Endpoint endpoint) {
         if (closed) {
             throw new IllegalStateException("the DCS client is closed");
         }
         prune();
-        return open.get(endpoint);
+        return open.computeIfAbsent(endpoint, this::connect);
     }
 
     /// Closes the channels of servers that are no longer known, or all channels if TLS was switched
@@ -111,9 +102,11 @@ final class Channels implements AutoCloseable {
                 });
     }
 
+    /// Given an address, gRPC asks neither the resolver nor the JVM's web proxy.
     private ManagedChannel connect(Endpoint endpoint) {
         NettyChannelBuilder builder =
-                NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
+                NettyChannelBuilder.forAddress(bare(endpoint.socket()))
+                        .overrideAuthority(endpoint.authority())
                         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
@@ -126,6 +119,12 @@ final class Channels implements AutoCloseable {
                         ? builder.usePlaintext()
                         : builder.sslContext(context(tls)))
                 .build();
+    }
+
+    /// gRPC would reject some of the names that an address can carry.
+    private static InetSocketAddress bare(InetSocketAddress socket) {
+        return new InetSocketAddress(
+                InetAddress.ofLiteral(socket.getAddress().getHostAddress()), socket.getPort());
     }
 
     /// Makes a server without an etcd leader reject requests and end watches. It would otherwise
@@ -158,13 +157,19 @@ final class Channels implements AutoCloseable {
     }
 
     /// Handles an unreachable server. With TLS the channel is replaced, so that the next attempt
-    /// reports the result of a new handshake. A channel to an address that may have changed is also
-    /// replaced.
+    /// reports the result of a new handshake.
     synchronized void unreachable(Endpoint endpoint) {
-        ManagedChannel channel =
-                tls == null && !endpoint.needsLookup() ? null : open.remove(endpoint);
+        servers.leave(endpoint);
+        ManagedChannel channel = tls == null ? null : open.remove(endpoint);
         if (channel != null) {
             channel.shutdownNow();
+        }
+    }
+
+    /// Closes the channel of a server that was only asked for its cluster ID.
+    synchronized void release(Endpoint endpoint) {
+        if (servers.inOrder().indexOf(endpoint) != 0) {
+            drop(endpoint);
         }
     }
 

@@ -1,17 +1,24 @@
 package io.tamada.dcs.etcd;
 
 import io.tamada.dcs.UrlHost;
-import io.tamada.ha.time.Deadline;
-import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.channels.UnresolvedAddressException;
+import java.net.UnknownHostException;
+import org.jspecify.annotations.Nullable;
 
 /// The client address of an etcd server.
-record Endpoint(String host, int port) {
+///
+/// @param address one of the host's addresses, each of which is a server; null before the lookup
+record Endpoint(String host, int port, @Nullable InetAddress address) {
 
     static final int DEFAULT_PORT = 2379;
+
+    Endpoint(String host, int port) {
+        this(host, port, null);
+    }
 
     /// Reads `host`, `host:port` or `[address]:port`.
     ///
@@ -41,28 +48,42 @@ record Endpoint(String host, int port) {
         throw new IllegalArgumentException("is not a valid host:port");
     }
 
-    /// True for a name with an underscore, which neither gRPC nor the JDK's HTTP client accepts.
-    boolean needsLookup() {
-        return host.contains("_");
+    Endpoint name() {
+        return new Endpoint(host, port);
     }
 
-    /// Returns this server in a form that the clients accept: by IP address if [#needsLookup()].
-    ///
-    /// @throws UncheckedIOException if the name is not resolved in time
-    Endpoint dialed(Deadline by) throws InterruptedException {
-        if (!needsLookup()) {
-            return this;
+    /// @throws UncheckedIOException if the name is not resolved
+    InetSocketAddress socket() {
+        if (address == null) {
+            throw new UncheckedIOException(
+                    "cannot resolve the host name", new UnknownHostException(host));
         }
-        try {
-            URI address = UrlHost.askable(URI.create("etcd://" + this), by.remaining());
-            return ofUri(address.toString(), port);
-        } catch (UnresolvedAddressException e) {
-            throw new UncheckedIOException("cannot resolve the host name", new IOException(e));
-        }
+        return new InetSocketAddress(address, port);
+    }
+
+    /// Returns `address:port`.
+    String literal() {
+        return withPort(socket().getAddress().getHostAddress());
+    }
+
+    /// Returns `host:port`. Neither gRPC nor the JDK's HTTP client accepts a name with an
+    /// underscore.
+    String authority() {
+        return host.contains("_") ? literal() : withPort(host);
+    }
+
+    /// Whether the host is given by a name that a certificate can have.
+    boolean hasDnsName() {
+        return !host.matches(".*[_:].*|[0-9.]+");
+    }
+
+    private String withPort(String place) {
+        return (place.indexOf(':') >= 0 ? "[" + place + "]" : place) + ":" + port;
     }
 
     @Override
     public String toString() {
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+        return withPort(host)
+                + (address != null && hasDnsName() ? " (" + address.getHostAddress() + ")" : "");
     }
 }

@@ -7,6 +7,7 @@ import io.tamada.dcs.etcd.EtcdSettings.Login;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.UncheckedIOException;
@@ -35,17 +36,19 @@ final class Etcd2Http implements AutoCloseable {
     private static final Etcd2Reply.NoResponse CLOSED =
             new Etcd2Reply.NoResponse("the DCS client is closed", false);
 
+    private static final Call MEMBERS = new Call("GET", "/v2/members", Map.of(), null);
+
     private final Servers servers;
     private final Discovery discovery;
     private final @Nullable ServiceLookup lookup;
-    private final HttpLine line;
+    private final Etcd2Lines lines;
     private final TimeSource time;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Login login;
 
     /// @throws IllegalArgumentException if the TLS files are unusable
     Etcd2Http(EtcdSettings settings, TimeSource time) {
-        this.servers = new Servers(settings.endpoints(), settings.tls() != null);
+        this.servers = new Servers(settings.endpoints(), settings.tls() != null, time);
         this.discovery = new Discovery(servers, settings.discovers(), time);
         this.lookup =
                 settings.records() == null
@@ -54,11 +57,12 @@ final class Etcd2Http implements AutoCloseable {
         this.time = time;
         this.login = settings.login();
         PemTls tls = settings.tls();
-        this.line = new HttpLine(tls == null ? null : tls.renewingContext(), CONNECTING);
+        this.lines = new Etcd2Lines(tls == null ? null : tls.renewingContext(), CONNECTING);
     }
 
-    /// Applies the credentials of the changed settings. Other values are ignored.
+    /// Applies the addresses and credentials of the changed settings. Other values are ignored.
     void reload(EtcdSettings changed) {
+        servers.reload(changed);
         login = changed.login();
     }
 
@@ -91,7 +95,7 @@ final class Etcd2Http implements AutoCloseable {
             if (lookup != null) {
                 lookup.require(by);
             }
-            List<Endpoint> order = servers.inOrder();
+            List<Endpoint> order = servers.resolved(by);
             if (order.isEmpty()) {
                 reply =
                         new Etcd2Reply.NoResponse(
@@ -142,7 +146,12 @@ final class Etcd2Http implements AutoCloseable {
     private Etcd2Reply attempt(Endpoint server, Call call, Deadline by)
             throws InterruptedException {
         Duration timeout = by.remaining();
-        Etcd2Reply reply = once(server, call, by);
+        Etcd2Reply reply =
+                servers.isDoubted(server)
+                                && once(server, MEMBERS, by.within(timeout.dividedBy(2)))
+                                        instanceof Etcd2Reply.NoResponse(String problem, _)
+                        ? new Etcd2Reply.NoResponse(problem, false)
+                        : once(server, call, by);
         switch (reply) {
             case Etcd2Reply.Answered answered when !answered.isServerError() -> {
                 servers.prefer(server);
@@ -159,8 +168,7 @@ final class Etcd2Http implements AutoCloseable {
     }
 
     private List<String> clientUrls(Endpoint server, Deadline by) throws InterruptedException {
-        Call members = new Call("GET", "/v2/members", Map.of(), null);
-        return once(server, members, by) instanceof Etcd2Reply.Answered answered
+        return once(server, MEMBERS, by) instanceof Etcd2Reply.Answered answered
                 ? answered.clientUrls()
                 : List.of();
     }
@@ -175,7 +183,7 @@ final class Etcd2Http implements AutoCloseable {
         Endpoint server = order.getFirst();
         try {
             Call call = new Call("GET", path, query, null);
-            return reply(server, line.listen(request(server.dialed(by), call), by));
+            return reply(server, lines.to(server).listen(request(server, call), by));
         } catch (UncheckedIOException e) {
             return new Etcd2Reply.NoResponse(server + ": " + Errors.text(e), false);
         }
@@ -183,14 +191,17 @@ final class Etcd2Http implements AutoCloseable {
 
     private Etcd2Reply once(Endpoint server, Call call, Deadline by) throws InterruptedException {
         try {
-            return reply(server, line.send(request(server.dialed(by), call), by));
+            return reply(server, lines.to(server).send(request(server, call), by));
         } catch (UncheckedIOException e) {
             return new Etcd2Reply.NoResponse(server + ": " + Errors.text(e), false);
         }
     }
 
     private HttpRequest.Builder request(Endpoint server, Call call) {
-        String address = (servers.areEncrypted() ? "https://" : "http://") + server;
+        // A reverse proxy may need the name, which this client takes only from the URL.
+        String address =
+                (servers.areEncrypted() ? "https://" : "http://")
+                        + (servers.isFoundByName(server) ? server.authority() : server.literal());
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(address + call.path() + form("?", call.query())))
                         .method(
@@ -208,7 +219,27 @@ final class Etcd2Http implements AutoCloseable {
         return request;
     }
 
-    private static Etcd2Reply reply(Endpoint server, HttpLine.Reply reply) {
+    List<Problem> problems() {
+        return servers.problems();
+    }
+
+    private static long clusterId(HttpLine.Reply.Answered answered) {
+        return answered.response()
+                .headers()
+                .firstValue("X-Etcd-Cluster-ID")
+                .filter(id -> id.matches("[0-9a-f]{1,16}"))
+                .map(id -> Long.parseUnsignedLong(id, 16))
+                .orElse(0L);
+    }
+
+    private Etcd2Reply reply(Endpoint server, HttpLine.Reply reply) {
+        String objection =
+                reply instanceof HttpLine.Reply.Answered answered
+                        ? servers.objection(server, clusterId(answered))
+                        : null;
+        if (objection != null) {
+            return new Etcd2Reply.NoResponse(objection, false);
+        }
         return switch (reply) {
             case HttpLine.Reply.Silent(String problem, boolean sent) ->
                     new Etcd2Reply.NoResponse(server + ": " + problem, sent);
@@ -266,6 +297,6 @@ final class Etcd2Http implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
-        line.close();
+        lines.close();
     }
 }

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Stores one cluster through the etcd v2 API, which has no sessions: each key has its own TTL.
@@ -93,7 +94,7 @@ final class Etcd2Store implements DistributedConfigStore {
 
     @Override
     public List<Problem> problems() {
-        return denial.problems();
+        return Stream.concat(denial.problems().stream(), http.problems().stream()).toList();
     }
 
     @Override

@@ -112,8 +112,7 @@ final class Etcd3Store implements KeyValueStore {
 
     @Override
     public List<Problem> problems() {
-        return Stream.concat(denial.problems().stream(), wire.version().problems().stream())
-                .toList();
+        return Stream.concat(denial.problems().stream(), wire.problems().stream()).toList();
     }
 
     @Override

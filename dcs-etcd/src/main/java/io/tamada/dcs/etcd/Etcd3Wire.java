@@ -1,6 +1,7 @@
 package io.tamada.dcs.etcd;
 
 import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.MemberListResponse;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.ConnectivityState;
@@ -10,6 +11,7 @@ import io.grpc.Status;
 import io.tamada.dcs.ServerVersion;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.UncheckedIOException;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends gRPC calls to any etcd server that responds, each with a deadline.
@@ -42,19 +45,24 @@ final class Etcd3Wire implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Consumer<Endpoint> onResponse = _ -> {};
 
-    /// Applies the credentials of the changed settings. Other values are ignored.
+    /// Applies the addresses and credentials of the changed settings. Other values are ignored.
     void reload(EtcdSettings changed) {
+        servers.reload(changed);
         authentication.use(changed.login());
     }
 
     Etcd3Wire(EtcdSettings settings, TimeSource time) {
-        this.servers = new Servers(settings.endpoints(), settings.tls() != null);
+        this.servers = new Servers(settings.endpoints(), settings.tls() != null, time);
         this.channels = new Channels(servers, settings.tls());
         this.authentication = new EtcdAuthentication(settings.login());
         this.discovery = new Discovery(servers, settings.discovers(), time);
         this.time = time;
         this.version =
-                new ServerVersion("etcd", "3.4", 3, new EtcdVersions(servers, settings.tls()));
+                new ServerVersion(
+                        "etcd",
+                        "3.4",
+                        3,
+                        by -> survey(new EtcdVersions(servers, settings.tls()), by));
         this.lookup =
                 settings.records() == null
                         ? null
@@ -63,6 +71,41 @@ final class Etcd3Wire implements AutoCloseable {
 
     ServerVersion version() {
         return version;
+    }
+
+    List<Problem> problems() {
+        return Stream.concat(version.problems().stream(), servers.problems().stream()).toList();
+    }
+
+    /// Asks the servers for their versions, and finds those of another cluster before they are
+    /// needed.
+    private List<String> survey(EtcdVersions query, Deadline by) throws InterruptedException {
+        List<String> versions = query.versions(by);
+        for (Endpoint server : servers.unlisted()) {
+            try {
+                var _ = objection(server, channels.to(server), by.within(DROPPED_AFTER));
+                channels.release(server);
+            } catch (UncheckedIOException | IllegalStateException _) {
+                // The name is unknown, or the client is closed.
+            }
+        }
+        return versions;
+    }
+
+    /// Returns why a server must get no request; null if nothing is known against it.
+    private @Nullable String objection(Endpoint server, ManagedChannel channel, Deadline by)
+            throws InterruptedException {
+        if (!servers.isDoubted(server)) {
+            return null;
+        }
+        return switch (authentication.members(channel, by)) {
+            case Unary.Result.Answer<MemberListResponse>(var list) ->
+                    servers.objection(server, Responses.clusterId(list));
+            case Unary.Result.Failure<MemberListResponse>(Status status) ->
+                    FailureKind.of(status) == FailureKind.UNKNOWN
+                            ? server + ": " + Unary.words(status)
+                            : servers.objection(server, 0);
+        };
     }
 
     /// Whether a call that may have been applied can be retried.
@@ -124,7 +167,7 @@ final class Etcd3Wire implements AutoCloseable {
         if (lookup != null) {
             lookup.require(by);
         }
-        return servers.inOrder();
+        return servers.resolved(by);
     }
 
     /// @return whether the client was closed in the meantime
@@ -150,8 +193,9 @@ final class Etcd3Wire implements AutoCloseable {
         Deadline share = share(by, triesLeft);
         ManagedChannel channel;
         try {
-            channel = channels.to(endpoint, share);
+            channel = channels.to(endpoint);
         } catch (UncheckedIOException e) {
+            servers.leave(endpoint);
             return new Attempt<>(new Reply.NoResponse<>(endpoint + ": " + Errors.text(e)), true);
         }
         if (!isConnected(channel, share)) {
@@ -159,10 +203,19 @@ final class Etcd3Wire implements AutoCloseable {
             channels.unreachable(endpoint);
             return new Attempt<>(new Reply.NoResponse<>(problem), true);
         }
+        String objection = objection(endpoint, channel, share);
+        if (objection != null) {
+            servers.leave(endpoint);
+            return new Attempt<>(new Reply.NoResponse<>(objection), true);
+        }
         Deadline own = repeat == Repeat.HARMLESS ? share : by;
         Duration timeout = own.remaining();
         Unary.Result<A> result = authentication.call(channel, method, request, own);
         if (result instanceof Unary.Result.Answer<A>(A answer)) {
+            objection = servers.objection(endpoint, Responses.clusterId(answer));
+            if (objection != null) {
+                return new Attempt<>(new Reply.NoResponse<>(objection), true);
+            }
             servers.prefer(endpoint);
             onResponse.accept(endpoint);
             discovery.answered(endpoint, within -> authentication.clientUrls(channel, within), by);
@@ -250,8 +303,10 @@ final class Etcd3Wire implements AutoCloseable {
         List<Endpoint> order = servers(by);
         for (int i = 0; i < order.size() && closed.getCount() > 0; i++) {
             try {
-                ManagedChannel channel = channels.to(order.get(i), share(by, order.size() - i));
-                if (isConnected(channel, share(by, order.size() - i))) {
+                ManagedChannel channel = channels.to(order.get(i));
+                Deadline share = share(by, order.size() - i);
+                if (isConnected(channel, share)
+                        && objection(order.get(i), channel, share) == null) {
                     Endpoint streamed = order.get(i);
                     onResponse =
                             server -> {

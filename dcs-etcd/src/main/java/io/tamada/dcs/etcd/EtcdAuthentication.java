@@ -70,13 +70,17 @@ final class EtcdAuthentication {
         return result;
     }
 
+    Result<MemberListResponse> members(Channel channel, Deadline by) throws InterruptedException {
+        return call(
+                channel,
+                ClusterGrpc.getMemberListMethod(),
+                MemberListRequest.getDefaultInstance(),
+                by);
+    }
+
     /// Returns the client URLs of the voting members; empty if the request fails.
     List<String> clientUrls(Channel channel, Deadline by) throws InterruptedException {
-        return call(
-                                channel,
-                                ClusterGrpc.getMemberListMethod(),
-                                MemberListRequest.getDefaultInstance(),
-                                by)
+        return members(channel, by)
                         instanceof Result.Answer<MemberListResponse>(MemberListResponse list)
                 ? list.getMembersList().stream()
                         .filter(member -> !member.getIsLearner())

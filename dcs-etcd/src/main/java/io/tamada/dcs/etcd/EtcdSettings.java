@@ -38,17 +38,21 @@ record EtcdSettings(
 
     static final List<StoreSetting> DESCRIBED =
             List.of(
-                    StoreSetting.of("hosts", Kind.LIST, "List of etcd servers, each as host:port."),
-                    StoreSetting.of("host", Kind.TEXT, "A single etcd server, as host:port."),
+                    StoreSetting.of("hosts", Kind.LIST, "List of etcd servers, each as host:port.")
+                            .asReloadable(),
+                    StoreSetting.of("host", Kind.TEXT, "A single etcd server, as host:port.")
+                            .asReloadable(),
                     StoreSetting.of(
                                     "port",
                                     Kind.PORT,
                                     "Port for servers that are specified without one.")
-                            .or(Integer.toString(Endpoint.DEFAULT_PORT)),
+                            .or(Integer.toString(Endpoint.DEFAULT_PORT))
+                            .asReloadable(),
                     StoreSetting.of(
-                            "url",
-                            Kind.TEXT,
-                            "A single etcd server, as http://host:port or https://host:port."),
+                                    "url",
+                                    Kind.TEXT,
+                                    "A single etcd server, as http://host:port or https://host:port.")
+                            .asReloadable(),
                     StoreSetting.of(
                             "srv",
                             Kind.TEXT,

@@ -25,10 +25,13 @@ record EtcdVersions(Servers servers, @Nullable PemTls tls) implements ServerVers
         Duration each = Duration.ofSeconds(2);
         try (HttpLine http = new HttpLine(tls == null ? null : tls.renewingContext(), each)) {
             for (Endpoint server : servers.inOrder()) {
+                if (server.address() == null) {
+                    continue;
+                }
                 URI uri =
                         URI.create(
                                 (tls == null ? "http://" : "https://")
-                                        + server.dialed(by)
+                                        + (tls == null ? server.literal() : server.authority())
                                         + "/version");
                 if (http.listen(HttpRequest.newBuilder(uri), by.within(each))
                         instanceof HttpLine.Reply.Answered(var response)) {

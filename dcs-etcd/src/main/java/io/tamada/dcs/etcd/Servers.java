@@ -1,60 +1,144 @@
 package io.tamada.dcs.etcd;
 
+import io.tamada.dcs.HostAddresses;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The known etcd servers, whether they use TLS, and which one is tried first.
 final class Servers {
-
+    private final HostAddresses addresses;
+    private final ClusterIdentity identity;
     private List<Endpoint> configured;
+    private List<Endpoint> learned = List.of();
     private boolean encrypted;
-    private List<Endpoint> known;
-    private int first;
+    private @Nullable Endpoint first;
 
-    Servers(List<Endpoint> configured, boolean encrypted) {
+    Servers(List<Endpoint> configured, boolean encrypted, TimeSource time) {
+        this.addresses = new HostAddresses(time);
+        this.identity = new ClusterIdentity();
         this.configured = List.copyOf(configured);
         this.encrypted = encrypted;
-        this.known = this.configured;
     }
 
     /// Returns the servers in the order to try them, starting with the last one that responded.
+    /// Those of another cluster come last.
     synchronized List<Endpoint> inOrder() {
-        List<Endpoint> order = new ArrayList<>(known.subList(first, known.size()));
-        order.addAll(known.subList(0, first));
+        List<Endpoint> order = new ArrayList<>(expanded(names()));
+        Collections.rotate(order, -Math.max(0, order.indexOf(first)));
+        order.sort(Comparator.comparing(identity::isForeign));
         return order;
+    }
+
+    /// The same, with the lookups that are due. Waits only for the name of the first server.
+    List<Endpoint> resolved(Deadline by) throws InterruptedException {
+        List<Endpoint> names = names();
+        for (Endpoint name : names) {
+            var _ = addresses.of(name.host(), by.within(Duration.ZERO));
+        }
+        List<Endpoint> order = inOrder();
+        if (order.isEmpty() || order.getFirst().address() != null) {
+            return order;
+        }
+        var _ =
+                addresses.of(
+                        order.getFirst().host(), by.within(by.remaining().dividedBy(order.size())));
+        return inOrder();
+    }
+
+    synchronized List<Endpoint> names() {
+        return Stream.concat(configured.stream(), learned.stream()).distinct().toList();
+    }
+
+    private List<Endpoint> expanded(List<Endpoint> names) {
+        List<Endpoint> all = new ArrayList<>();
+        for (Endpoint name : names) {
+            List<InetAddress> found = addresses.known(name.host());
+            found.forEach(address -> all.add(new Endpoint(name.host(), name.port(), address)));
+            if (found.isEmpty()) {
+                all.add(name);
+            }
+        }
+        return all;
+    }
+
+    /// Whether a client that resolves the name itself would connect to this server.
+    boolean isFoundByName(Endpoint server) {
+        return addresses.leadsTo(server.host(), server.socket().getAddress());
     }
 
     synchronized boolean areEncrypted() {
         return encrypted;
     }
 
-    /// Replaces the configured servers.
+    /// Replaces all servers with those from DNS.
     synchronized void configure(List<Endpoint> servers, boolean byTls) {
         encrypted = byTls;
         configured = List.copyOf(servers);
-        learn(List.of());
+        learned = List.of();
+    }
+
+    /// Replaces the configured servers, unless they come from DNS.
+    ///
+    /// @throws IllegalArgumentException if the protocol differs
+    synchronized void reload(EtcdSettings changed) {
+        if (changed.records() == null) {
+            if (encrypted != (changed.tls() != null)) {
+                throw new IllegalArgumentException(
+                        "a change of the protocol for etcd needs a restart of the agent");
+            }
+            configured = changed.endpoints();
+        }
+        identity.forgetForeign();
     }
 
     /// Adds the servers from etcd's member list to the configured ones.
     synchronized void learn(List<Endpoint> found) {
-        Endpoint now = known.isEmpty() ? null : known.get(first);
-        Set<Endpoint> all = new LinkedHashSet<>(configured);
-        all.addAll(found);
-        known = List.copyOf(all);
-        first = now == null ? 0 : Math.max(0, known.indexOf(now));
+        learned = List.copyOf(found);
     }
 
     /// Tries this server first from now on, because it responded.
     synchronized void prefer(Endpoint endpoint) {
-        first = Math.max(0, known.indexOf(endpoint));
+        first = endpoint;
     }
 
     /// Tries the next server first, because this one failed or timed out.
     synchronized void leave(Endpoint endpoint) {
-        if (!known.isEmpty() && known.get(first).equals(endpoint)) {
-            first = (first + 1) % known.size();
+        List<Endpoint> order = inOrder();
+        if (order.size() > 1 && order.getFirst().equals(endpoint)) {
+            first = order.get(1);
         }
+    }
+
+    /// Whether a server must show its cluster ID before it gets a request.
+    synchronized boolean isDoubted(Endpoint server) {
+        return identity.isDoubted(server);
+    }
+
+    /// Returns the configured servers that are neither identified nor in the member list.
+    synchronized List<Endpoint> unlisted() {
+        return expanded(configured).stream()
+                .filter(server -> isDoubted(server) && !learned.contains(server.name()))
+                .toList();
+    }
+
+    /// Records the cluster ID of a response.
+    ///
+    /// @param id 0 if it has none
+    /// @return why the server must not be used; null if it may be
+    synchronized @Nullable String objection(Endpoint server, long id) {
+        return identity.objection(server, id, inOrder(), learned);
+    }
+
+    synchronized List<Problem> problems() {
+        return identity.problems(expanded(names()));
     }
 }

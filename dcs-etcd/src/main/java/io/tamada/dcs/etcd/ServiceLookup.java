@@ -29,7 +29,7 @@ final class ServiceLookup {
 
     /// Waits for the lookup if no server is known. Called before each request.
     void require(Deadline by) throws InterruptedException {
-        if (servers.inOrder().isEmpty()) {
+        if (servers.names().isEmpty()) {
             CountDownLatch answered = ask();
             var _ = answered.await(by.remaining().toNanos(), TimeUnit.NANOSECONDS);
         }

@@ -18,7 +18,7 @@ class DiscoveryTest {
     private static final Endpoint THREE = new Endpoint("three", 2379);
 
     private final ManualTime time = new ManualTime();
-    private final Servers servers = new Servers(List.of(ONE), false);
+    private final Servers servers = new Servers(List.of(ONE), false, time);
     private final Discovery discovery = new Discovery(servers, true, time);
 
     private void answered(Endpoint server, Discovery.MemberList list) throws InterruptedException {

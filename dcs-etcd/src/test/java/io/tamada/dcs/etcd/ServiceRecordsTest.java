@@ -72,20 +72,20 @@ class ServiceRecordsTest {
     @Tag("slow")
     void serversThatMoveAreFoundWhereTheyAre() {
         names.put("_etcd._tcp.example.org", new Service(0, 1, "127.0.0.1"));
-        Servers servers = new Servers(List.of(), false);
+        Servers servers = new Servers(List.of(), false, Stores.TIME);
         ServiceLookup lookup = new ServiceLookup(records(null), servers, Stores.TIME);
         Eventually.await(
                 "the first place",
                 () -> {
                     lookup.require(Deadline.after(Stores.TIME, Duration.ofSeconds(5)));
-                    return servers.inOrder().equals(List.of(new Endpoint("127.0.0.1", 1)));
+                    return servers.names().equals(List.of(new Endpoint("127.0.0.1", 1)));
                 });
         names.put("_etcd._tcp.example.org", new Service(0, 2, "127.0.0.1"));
         Eventually.await(
                 "the second place",
                 () -> {
                     lookup.noServerResponded();
-                    return servers.inOrder().equals(List.of(new Endpoint("127.0.0.1", 2)));
+                    return servers.names().equals(List.of(new Endpoint("127.0.0.1", 2)));
                 });
     }
 }

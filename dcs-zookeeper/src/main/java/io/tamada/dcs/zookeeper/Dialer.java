@@ -30,7 +30,7 @@ final class Dialer {
     private static final Duration ATTEMPT_MIN = Duration.ofMillis(200);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private final Supplier<List<InetSocketAddress>> servers;
+    private final Ensemble ensemble;
     private final List<ZooKeeperSettings.Auth> auths;
     private final @Nullable TlsConnector tls;
     private final ZKClientConfig config;
@@ -38,7 +38,7 @@ final class Dialer {
     private final AtomicReference<@Nullable InetSocketAddress> lastGood = new AtomicReference<>();
 
     Dialer(Supplier<List<InetSocketAddress>> servers, ZooKeeperSettings settings) {
-        this.servers = servers;
+        this.ensemble = new Ensemble(servers);
         this.auths = settings.auths();
         TlsFiles files = settings.tls();
         SSLContext context = files == null ? null : files.context();
@@ -49,7 +49,7 @@ final class Dialer {
                         "3.4",
                         0,
                         new ZooKeeperVersions(
-                                servers,
+                                () -> ensemble.servers(ATTEMPT_MAX),
                                 context == null
                                         ? SocketFactory.getDefault()
                                         : context.getSocketFactory()));
@@ -71,8 +71,13 @@ final class Dialer {
     }
 
     /// Opens a handle that reconnects automatically. Its session owns no keys.
-    Handle permanent(String hosts, int timeoutMillis, Watcher watcher) throws IOException {
-        Handle handle = new Handle(hosts, timeoutMillis, watcher, config);
+    Handle permanent(int timeoutMillis, Watcher watcher) throws IOException {
+        Handle handle =
+                new Handle(
+                        new ServerRotation(ensemble, timeoutMillis),
+                        timeoutMillis,
+                        watcher,
+                        config);
         authorise(handle);
         return handle;
     }
@@ -90,7 +95,7 @@ final class Dialer {
             throws InterruptedException {
         String problem = Answer.NO_SERVER;
         while (true) {
-            List<InetSocketAddress> candidates = servers.get();
+            List<InetSocketAddress> candidates = ensemble.servers(by.remaining().dividedBy(2));
             if (by.hasPassed()) {
                 return new Dial.Failed(explain(problem));
             }

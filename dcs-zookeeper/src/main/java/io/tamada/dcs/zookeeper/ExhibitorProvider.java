@@ -60,6 +60,7 @@ public final class ExhibitorProvider implements DcsProvider {
                         new Layout(paths, settings.acls()),
                         new Dialer(exhibitor::servers, settings),
                         exhibitor,
+                        _ -> {},
                         timeout,
                         time);
         exhibitor.onChange(store::serversChanged);

@@ -13,9 +13,9 @@ final class Handle extends ZooKeeper {
     private static final byte[] NO_PASSWORD = new byte[16];
 
     /// Creates a handle that keeps trying several servers.
-    Handle(String hosts, int timeoutMillis, Watcher watcher, ZKClientConfig config)
+    Handle(HostProvider hosts, int timeoutMillis, Watcher watcher, ZKClientConfig config)
             throws IOException {
-        super(hosts, timeoutMillis, watcher, config);
+        super("localhost", timeoutMillis, watcher, false, hosts, config);
     }
 
     /// Creates a handle for the given session; 0 for a new session.

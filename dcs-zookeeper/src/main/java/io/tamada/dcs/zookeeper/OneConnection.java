@@ -1,10 +1,7 @@
 package io.tamada.dcs.zookeeper;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.Collection;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.zookeeper.client.HostProvider;
 
@@ -12,7 +9,7 @@ import org.apache.zookeeper.client.HostProvider;
 /// has ended, and the requests still queued must never be sent.
 final class OneConnection implements HostProvider {
 
-    private static final InetSocketAddress NOWHERE =
+    static final InetSocketAddress NOWHERE =
             InetSocketAddress.createUnresolved("connected-once.invalid", 1);
 
     private final InetSocketAddress server;
@@ -36,17 +33,7 @@ final class OneConnection implements HostProvider {
             over.run();
             return NOWHERE;
         }
-        return resolved();
-    }
-
-    private InetSocketAddress resolved() {
-        try {
-            InetAddress[] all = InetAddress.getAllByName(server.getHostString());
-            return new InetSocketAddress(
-                    all[ThreadLocalRandom.current().nextInt(all.length)], server.getPort());
-        } catch (UnknownHostException _) {
-            return server;
-        }
+        return server;
     }
 
     @Override

@@ -23,7 +23,8 @@ final class SectionSettings {
                                     "hosts",
                                     Kind.LIST,
                                     "List of ZooKeeper servers, each as host or host:port. The default port is 2181.")
-                            .asRequired(),
+                            .asRequired()
+                            .asReloadable(),
                     USE_SSL,
                     StoreSetting.of(
                             "cacert",

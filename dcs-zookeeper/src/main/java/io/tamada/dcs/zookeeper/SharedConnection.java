@@ -63,21 +63,18 @@ final class SharedConnection implements AutoCloseable {
                         .sessionTimeoutMs(millis)
                         .connectionTimeoutMs(millis)
                         .retryPolicy(new RetryOneTime(1))
-                        .zookeeperFactory(
-                                (hosts, wanted, watcher, _) -> opened(hosts, wanted, watcher))
+                        .zookeeperFactory((_, wanted, watcher, _) -> opened(wanted, watcher))
                         .build();
         curator.start();
     }
 
-    private ZooKeeper opened(String hosts, int timeoutMillis, Watcher watcher)
-            throws java.io.IOException {
+    private ZooKeeper opened(int timeoutMillis, Watcher watcher) throws java.io.IOException {
         Handle[] self = new Handle[1];
         lock.lock();
         try {
             // Events wait until the handle is known.
             self[0] =
                     dialer.permanent(
-                            hosts,
                             timeoutMillis,
                             event -> {
                                 if (event.getType() == EventType.None) {

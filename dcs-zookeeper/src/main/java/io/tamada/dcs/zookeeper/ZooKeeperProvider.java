@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
 
 /// The DCS provider for ZooKeeper, configured by the `zookeeper` section. It requires ZooKeeper 3.4
@@ -59,11 +60,21 @@ public final class ZooKeeperProvider implements DcsProvider {
         ZooKeeperSettings settings = ZooKeeperSettings.of(name, section);
         // The chroot is a prefix of our paths, so that it is created like any other parent node.
         KeyPaths rooted = KeyPaths.of(settings.chroot(), paths.base(), null);
+        var servers = new AtomicReference<>(settings.servers());
         return new ZooKeeperStore(
                 new Layout(rooted, settings.acls()),
-                new Dialer(settings::servers, settings),
+                new Dialer(servers::get, settings),
                 new FixedEnsembleProvider(
                         ZooKeeperSettings.connectString(settings.servers()), false),
+                changed -> {
+                    ZooKeeperSettings next = ZooKeeperSettings.of(name, changed);
+                    if (!next.chroot().equals(settings.chroot())) {
+                        throw new IllegalArgumentException(
+                                name
+                                        + ".hosts: a change of the chroot needs a restart of the agent");
+                    }
+                    servers.set(next.servers());
+                },
                 timeout,
                 time);
     }

@@ -6,11 +6,13 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.curator.ensemble.EnsembleProvider;
 import org.apache.zookeeper.Op;
@@ -32,6 +34,7 @@ final class ZooKeeperStore implements KeyValueStore {
                     true, DcsCapabilities.Expiry.STORE, TTL_MIN, Duration.ofMillis(1), true, false);
 
     private final Layout layout;
+    private final Consumer<ConfigDocument> reload;
     private final SharedConnection work;
     private final LeaseSessions sessions;
     private final ChangeHints hints;
@@ -40,20 +43,28 @@ final class ZooKeeperStore implements KeyValueStore {
     private final OwnedKeys owned;
     private volatile boolean closed;
 
+    /// @param reload gives the dialer the servers of a changed section
     /// @param timeout the timeout of the session used for reads
     ZooKeeperStore(
             Layout layout,
             Dialer dialer,
             EnsembleProvider servers,
+            Consumer<ConfigDocument> reload,
             Duration timeout,
             TimeSource time) {
         this.layout = layout;
+        this.reload = reload;
         this.hints = new ChangeHints(layout.paths());
         this.work = new SharedConnection(dialer, servers, timeout, hints);
         this.sessions = new LeaseSessions(dialer, time);
         this.snapshot = new Snapshot(layout, work);
         this.plain = new PlainKeys(layout, work);
         this.owned = new OwnedKeys(layout, plain);
+    }
+
+    @Override
+    public void reload(ConfigDocument section) {
+        reload.accept(section);
     }
 
     @Override

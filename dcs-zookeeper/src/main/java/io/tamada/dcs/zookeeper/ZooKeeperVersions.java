@@ -26,9 +26,7 @@ record ZooKeeperVersions(Supplier<List<InetSocketAddress>> servers, SocketFactor
                 break;
             }
             try (Socket socket = sockets.createSocket()) {
-                socket.connect(
-                        new InetSocketAddress(server.getHostString(), server.getPort()),
-                        TIMEOUT_MILLIS);
+                socket.connect(server, TIMEOUT_MILLIS);
                 socket.setSoTimeout(TIMEOUT_MILLIS);
                 socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
                 VERSION.matcher(
