@@ -8,15 +8,19 @@ import io.tamada.dcs.AccessDenial;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.InMemoryStore;
+import io.tamada.testkit.ManualTime;
 import io.tamada.testkit.StoreNetwork;
 import io.tamada.testkit.Waiter;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -33,7 +37,8 @@ class ClusterClientFailuresTest {
         @Override
         public List<StoreSetting> settings() {
             return List.of(
-                    StoreSetting.of("state", StoreSetting.Kind.TEXT, "up, down, denied or wrong"));
+                    StoreSetting.of(
+                            "state", StoreSetting.Kind.TEXT, "up, slow, down, denied or wrong"));
         }
 
         @Override
@@ -62,6 +67,20 @@ class ClusterClientFailuresTest {
                                                 ? denial.problems()
                                                 : method.invoke(store, arguments));
             }
+            if ("slow".equals(state) && context.time() instanceof ManualTime time) {
+                time.advance(Duration.ofSeconds(5));
+                return (DistributedConfigStore)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {DistributedConfigStore.class},
+                                (_, method, arguments) -> {
+                                    time.advance(Duration.ofSeconds(25));
+                                    return method.getName().equals("read")
+                                                    && ((Deadline) arguments[0]).hasPassed()
+                                            ? new ReadResult.Unknown("unreachable")
+                                            : method.invoke(store, arguments);
+                                });
+            }
             if ("down".equals(state)) {
                 store.close();
             }
@@ -75,6 +94,17 @@ class ClusterClientFailuresTest {
 
     private static ClusterClient open(String state) {
         return open(Map.of("scope", "shop", "memory", Map.of("state", state)));
+    }
+
+    @Test
+    void aHostThatLoadsTheClientSlowlyGetsLongerForTheFirstRead() {
+        try (ClusterClient client =
+                ClusterClient.fromConfig(Map.of("scope", "shop", "memory", Map.of("state", "slow")))
+                        .providers(DcsProviders.of(new Memory()))
+                        .time(new ManualTime(), (_, _) -> true)
+                        .open()) {
+            assertThat(client.snapshot().members()).isEmpty();
+        }
     }
 
     @Test

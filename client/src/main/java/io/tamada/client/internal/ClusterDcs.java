@@ -46,6 +46,8 @@ public final class ClusterDcs implements AutoCloseable {
     /// The first call also loads the DCS client, which is slow on a busy host.
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(10);
 
+    private static final Duration LOADING_MAX = Duration.ofMinutes(2);
+
     private final String name;
     private final @Nullable Integer group;
     private final ClientSettings settings;
@@ -137,7 +139,9 @@ public final class ClusterDcs implements AutoCloseable {
 
     private GroupView read(@Nullable Integer number) {
         try {
-            return switch (store(number).read(deadline())) {
+            long begun = time.nanos();
+            DistributedConfigStore store = store(number);
+            return switch (store.read(deadlineAfterOpening(time.nanos() - begun))) {
                 case ReadResult.Seen(var view) -> {
                     lastRead.put(Objects.requireNonNullElse(number, COORDINATOR), view);
                     yield GroupView.of(number, view);
@@ -249,6 +253,14 @@ public final class ClusterDcs implements AutoCloseable {
                 .orElseThrow(() ->
                         new ClientException(
                                 "This DCS is not embedded in the members; manage its servers with its own tools"));
+    }
+
+    /// The first call loads about five times as much code as opening the client did. On an
+    /// overloaded host, that alone would use up the timeout.
+    private Deadline deadlineAfterOpening(long openingNanos) {
+        Deadline usual = deadline();
+        Duration loading = Duration.ofNanos(Math.min(10 * openingNanos, LOADING_MAX.toNanos()));
+        return loading.compareTo(usual.remaining()) > 0 ? Deadline.after(time, loading) : usual;
     }
 
     private Deadline deadline() {
