@@ -210,6 +210,7 @@ public final class Bootstrap {
             TaskProgress progress)
             throws IOException, InterruptedException {
         progress.state(PostgresState.CUSTOM_BOOTSTRAP);
+        progress.detail(method.name());
         List<String> argv = new ArrayList<>(ShellWords.split(method.command()));
         if (!method.noParams()) {
             argv.add("--scope=" + instance.settings.scope);
@@ -219,10 +220,7 @@ public final class Bootstrap {
         method.arguments().forEach((name, value) -> argv.add("--" + name + "=" + value));
         CommandResult result =
                 replacement.runMethod(
-                        Command.of(argv)
-                                .ofUser("bootstrap." + method.name())
-                                .onErrorLine(progress::detail),
-                        method.mountsData());
+                        Command.of(argv).ofUser("bootstrap." + method.name()), method.mountsData());
         if (!result.succeeded()) {
             progress.state(PostgresState.CUSTOM_BOOTSTRAP_FAILED);
             return result.problem("bootstrap method " + method.name());

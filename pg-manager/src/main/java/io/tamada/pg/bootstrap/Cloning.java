@@ -355,8 +355,7 @@ public final class Cloning {
                     replacement.runMethod(
                             Command.of(argv)
                                     .ofUser("postgresql." + method.name())
-                                    .with(login.environment())
-                                    .onErrorLine(progress::detail),
+                                    .with(login.environment()),
                             method.mountsData());
             if (result.succeeded()) {
                 instance.data.finished();

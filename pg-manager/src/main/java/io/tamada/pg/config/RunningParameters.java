@@ -150,9 +150,8 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
         String wanted = recovery.parameters().getOrDefault("restore_command", "");
         String present = inForce(instance, "restore_command");
         if (!new RestoreGate(instance.data).wrap(wanted).equals(present)) {
-            reasons.put(
-                    "restore_command",
-                    new PendingRestart.Change(RestoreGate.unwrap(present), wanted));
+            // The command may contain a key.
+            reasons.put("restore_command", new PendingRestart.Change("?", "?"));
         }
         if (!version.atLeast(130_000) && !follows(instance, recovery)) {
             // The value may contain a password.

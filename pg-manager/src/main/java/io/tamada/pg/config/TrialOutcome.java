@@ -1,5 +1,6 @@
 package io.tamada.pg.config;
 
+import io.tamada.pg.server.ServerMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -77,7 +78,7 @@ sealed interface TrialOutcome {
     /// Joins each message with its details.
     private static List<String> messages(String output) {
         List<String> messages = new ArrayList<>();
-        for (String line : output.lines().filter(l -> !l.isBlank()).toList()) {
+        for (String line : ServerMessages.in(output)) {
             Matcher m = LINE.matcher(line);
             if (!m.matches()) {
                 messages.add(line.replaceFirst("^postgres: ", "").strip());

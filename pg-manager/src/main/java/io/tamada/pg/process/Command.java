@@ -38,7 +38,7 @@ public record Command(
         return of(List.of(argv));
     }
 
-    /// Marks this as a user's command. Its standard output joins its standard error, and is logged.
+    /// Marks this as a user's command. All its output goes to the log, and nowhere else.
     public Command ofUser(String name) {
         return new Command(argv, environment, directory, lines, output, name);
     }

@@ -6,8 +6,8 @@ import java.util.List;
 /// The result of a command.
 ///
 /// @param exitCode the exit code, or [#NOT_STARTED] or [#TIMED_OUT]
-/// @param out standard output, truncated to a maximum size
-/// @param err standard error, truncated to a maximum size
+/// @param out standard output, without its middle if it is very long
+/// @param err standard error, without its middle if it is very long
 public record CommandResult(int exitCode, String out, String err) {
 
     public static final int NOT_STARTED = -1;

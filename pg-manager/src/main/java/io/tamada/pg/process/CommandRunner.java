@@ -25,6 +25,10 @@ public final class CommandRunner {
     public static final Duration UNLIMITED = Duration.ofDays(30);
 
     private static final int OUTPUT_BYTES_MAX = 512 * 1024;
+
+    /// Stands for the output of a user's command, which may hold a secret. Results are published.
+    private static final String IN_THE_LOG = "its output is in the agent's log";
+
     private static final Duration GRACE = Duration.ofSeconds(10);
     private static final Duration OUTPUT_WAIT = Duration.ofSeconds(1);
 
@@ -117,7 +121,11 @@ public final class CommandRunner {
                 end(process);
             }
             int code = ended ? process.exitValue() : CommandResult.TIMED_OUT;
-            return new CommandResult(code, child.out().text(), child.err().text());
+            String errors = child.err().text();
+            return new CommandResult(
+                    code,
+                    child.out().text(),
+                    command.setting() == null || errors.isEmpty() ? errors : IN_THE_LOG);
         } catch (InterruptedException e) {
             if (endsWithUs) {
                 end(process);
@@ -156,9 +164,8 @@ public final class CommandRunner {
         both.getFirst().getOutputStream().close();
         return new Child(
                 both.getFirst(),
-                new Output(InputStream.nullInputStream(), null),
-                new Output(
-                        both.getLast().getInputStream(), command.lines(), new ScriptLog(setting)));
+                new Output(InputStream.nullInputStream(), command.output()),
+                new Output(both.getLast().getInputStream(), new ScriptLog(setting)));
     }
 
     /// Starts a command, and leaves it to the caller.
@@ -222,13 +229,13 @@ public final class CommandRunner {
 
         /// A daemon may keep this stream open for good, which would occupy the carrier of a virtual
         /// thread.
-        Output(InputStream stream, @Nullable Consumer<String> lines, ScriptLog log) {
+        Output(InputStream stream, ScriptLog log) {
             reader =
                     Thread.ofPlatform()
                             .daemon()
                             .name("script-output")
                             .start(() -> {
-                                read(stream, lines == null ? log : log.andThen(lines));
+                                read(stream, log);
                                 log.end();
                             });
         }
@@ -240,8 +247,11 @@ public final class CommandRunner {
                 for (int n = stream.read(buffer); n >= 0; n = stream.read(buffer)) {
                     String text = new String(buffer, 0, n, StandardCharsets.UTF_8);
                     synchronized (kept) {
-                        kept.append(
-                                text, 0, Math.min(text.length(), OUTPUT_BYTES_MAX - kept.length()));
+                        kept.append(text);
+                        // The middle goes, because an error comes last.
+                        if (kept.length() > OUTPUT_BYTES_MAX) {
+                            kept.replace(OUTPUT_BYTES_MAX / 2, OUTPUT_BYTES_MAX / 4 * 3, "\n");
+                        }
                     }
                     if (lines != null) {
                         emitLines(text, line, lines);

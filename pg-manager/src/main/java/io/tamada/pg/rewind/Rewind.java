@@ -15,6 +15,7 @@ import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.RemoteLogin;
+import io.tamada.pg.server.ServerMessages;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.server.StartObstacles;
@@ -285,7 +286,10 @@ public final class Rewind {
             result = instance.writers.runToCompletion(command);
         }
         LOG.log(System.Logger.Level.INFO, "pg_rewind: {0}", (result.out() + result.err()).strip());
-        return result;
+        return restoresItself
+                ? new CommandResult(
+                        result.exitCode(), "", String.join("\n", ServerMessages.in(result.err())))
+                : result;
     }
 
     private TaskResult succeeded(

@@ -93,7 +93,7 @@ public final class ServerLog {
     /// Returns the lines since the log was opened that explain why the server exited; empty if
     /// there are none.
     public String complaint() {
-        List<String> lines = tail().lines().map(String::strip).filter(l -> !l.isEmpty()).toList();
+        List<String> lines = ServerMessages.in(tail());
         List<String> serious =
                 lines.stream()
                         .filter(l ->

@@ -41,7 +41,7 @@ public final class ShellWords {
             }
         }
         if (quote != 0) {
-            throw new IllegalArgumentException("'" + line + "' has an unterminated quote");
+            throw new IllegalArgumentException("the command has an unterminated quote");
         }
         if (inWord) {
             words.add(word.toString());
