@@ -267,6 +267,9 @@ final class Tasks {
             settling.request(() -> {
                 if (started) {
                     configuration.started(instance);
+                    if (!memory.creation.isFilling()) {
+                        instance.intents.methodEnded();
+                    }
                 }
                 settle(instance);
             });

@@ -118,7 +118,7 @@ class ReplicaMethodsTest {
         TaskResult.Failed failed = (TaskResult.Failed) cloneFrom(source.upstream());
 
         assertThat(failed.problem())
-                .contains("absent", "not-there", "empty", "did not create a database cluster");
+                .contains("absent", "exit code 127", "empty", "did not create a database cluster");
         assertThat(failed.retry()).isTrue();
         assertThat(replica.look()).isEqualTo(new LocalPostgres.NoData(null));
         use(Map.of("create_replica_methods", List.of("basebackup")));
@@ -192,6 +192,71 @@ class ReplicaMethodsTest {
 
         assertThat(task.join(TestServer.PATIENCE)).isTrue();
         assertThat(replica.data()).isEmptyDirectory();
+    }
+
+    @Test
+    void whatAMethodPrintsIsNotPublished() {
+        String talks = script("talks", "echo KEY=hush; echo KEY=hush >&2; exit 3");
+        use(
+                Map.of(
+                        "create_replica_methods",
+                        List.of("own"),
+                        "own",
+                        Map.of("command", talks, "no_leader", true)));
+        List<String> told = new CopyOnWriteArrayList<>();
+
+        TaskResult result =
+                replica.manager.run(
+                        new PostgresTask.Clone(Upstream.none(), false), detailsInto(told));
+
+        assertThat(result + " " + told).contains("own", "exit code 3").doesNotContain("hush");
+    }
+
+    @Test
+    void aDirectoryThatAFailedMethodHasPutInPlaceIsNotStarted() throws IOException {
+        source.bootstrap();
+        Files.createDirectories(replica.data());
+        String swaps =
+                script(
+                        "swaps",
+                        "cp -r '%1$s' '%2$s.new'; rm '%2$s.new/postmaster.pid'; mv -T '%2$s.new' '%2$s'; exit 1"
+                                .formatted(source.data(), replica.data()));
+        use(
+                Map.of(
+                        "create_replica_methods",
+                        List.of("own"),
+                        "own",
+                        Map.of("command", swaps, "keep_data", true)));
+
+        assertThat(cloneFrom(source.upstream())).isInstanceOf(TaskResult.Failed.class);
+        replica.restartAgent();
+
+        assertThat(replica.data().resolve("global/pg_control")).exists();
+        assertThat(replica.look()).isEqualTo(new LocalPostgres.NoData(null));
+    }
+
+    @Test
+    void dataBehindALinkThatMovedDuringAFailedMethodIsNeitherDeletedNorStarted()
+            throws IOException {
+        replica.bootstrap();
+        replica.succeed(ServerFixture.FAST);
+        Path real = Files.move(replica.data(), folder.resolve("real"));
+        Files.createSymbolicLink(replica.data(), Files.createDirectory(folder.resolve("empty")));
+        String moves = script("moves", "ln -sfn '%s' '%s'; exit 1".formatted(real, replica.data()));
+        use(
+                Map.of(
+                        "create_replica_methods",
+                        List.of("own"),
+                        "own",
+                        Map.of("command", moves, "no_leader", true)));
+
+        assertThat(cloneFrom(Upstream.none())).isInstanceOf(TaskResult.Failed.class);
+
+        assertThat(real.resolve("global/pg_control")).exists();
+        assertThat(replica.look())
+                .isInstanceOf(LocalPostgres.NoData.class)
+                .asString()
+                .contains("may hold the result");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A standby's volume is mounted while its agent clones into the empty mount point.
 @Tag("integration")
@@ -57,6 +59,53 @@ postgresql:
         Verdicts.awaitRecovery(cluster);
         assertThat(original).exists();
         assertThat(standby.log()).contains("no longer the directory that was checked");
+        standby.stop();
+    }
+
+    /// The method takes a copy that another member has run on, and has a last step after that.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMethodMayPointALinkToAVolumeButWhatAKilledOneLeavesIsNotStarted(boolean mountsIt)
+            throws Exception {
+        MountNamespace mounts = clusters.closing(new MountNamespace());
+        Cluster cluster =
+                clusters.in(folder)
+                        .hosts(List.of(mounts.host(), mounts.host()))
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        .start();
+        Member standby = cluster.standbys().getFirst();
+        standby.stop();
+        Path volume = Files.move(standby.data(), standby.folder().resolve("volume"));
+        String record = "postgresql.started.json";
+        Files.write(
+                volume.resolve(record),
+                Files.readAllBytes(cluster.awaitPrimary().data().resolve(record)));
+        mounts.run("mount --bind %1$s %1$s".formatted(volume));
+        Path empty = Files.createDirectory(standby.folder().resolve("empty"));
+        Files.createSymbolicLink(standby.data(), empty);
+        Path begun = folder.resolve("begun");
+        String steps =
+                mountsIt
+                        ? "touch %s; sleep 600".formatted(begun)
+                        : "ln -sfn %s %s; sleep 1".formatted(volume, standby.data());
+        standby.edit(
+                "postgresql: {create_replica_methods: [own], own: {no_params: true, keep_data: true, command: \"sh -c '%s; touch %s/finished'\"}}"
+                        .formatted(steps, volume));
+
+        standby.start();
+        if (mountsIt) {
+            Eventually.await("the method", () -> Files.exists(begun));
+            mounts.run("mount --bind %s %s".formatted(volume, empty));
+            Verdicts.await(standby, State.DEGRADED, "data_directory_unusable");
+            standby.stop();
+            standby.start();
+            Verdicts.await(standby, State.DEGRADED, "data_directory_unusable");
+            assertThat(volume.resolve("postmaster.pid")).doesNotExist();
+            Files.delete(Path.of(standby.data() + ".intent.method"));
+        }
+
+        Verdicts.awaitRecovery(cluster);
+        assertThat(Files.exists(volume.resolve("finished"))).isNotEqualTo(mountsIt);
         standby.stop();
     }
 }

@@ -4,7 +4,9 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.process.CheckedDirectories;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.process.Mounts;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.StartObstacles;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.DataRemoval;
 import io.tamada.pg.storage.Intent;
@@ -101,10 +103,36 @@ public final class DataReplacement {
     /// @param mounts whether the method itself mounts a volume there
     CommandResult runMethod(Command method, boolean mounts)
             throws IOException, InterruptedException {
+        Path target = Mounts.target(instance.data.root());
+        // Whatever such a method has mounted is its own result.
+        String place = mounts ? "" : StartObstacles.place(instance);
+        checked.verify();
+        instance.intents.methodRuns(place);
+        boolean succeeded = false;
+        try {
+            CommandResult result = watched(method, mounts);
+            succeeded = result.succeeded();
+            return result;
+        } finally {
+            if (!succeeded && !target.equals(Mounts.target(instance.data.root()))) {
+                // Someone else may have pointed the link to valuable data.
+                checked.disown(instance.data.root());
+            }
+            if (isDisplaced()) {
+                // The new volume may hide the first note.
+                instance.intents.methodRuns(place);
+            } else if (!succeeded) {
+                // Covers a directory that the method has put in the place of the first.
+                instance.intents.write(intent);
+            }
+        }
+    }
+
+    private CommandResult watched(Command method, boolean mounts)
+            throws IOException, InterruptedException {
         if (!mounts) {
             return instance.writers.run(method, checked);
         }
-        checked.verify();
         CommandResult result = instance.writers.run(method);
         if (result.succeeded()) {
             checked.renew();

@@ -19,6 +19,7 @@ import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.StartObstacles;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.slot.SlotProof;
 import io.tamada.pg.sql.DriverSession;
@@ -209,6 +210,11 @@ public final class ServerStateProbe {
             if (!instance.data.hasData() || instance.intents.kind().fills()) {
                 memory.creation.seenEmpty();
                 return new LocalPostgres.NoData(DataReplacement.obstacle(instance));
+            }
+            String unfinished = StartObstacles.unfinishedMethod(instance);
+            if (unfinished != null) {
+                memory.creation.seenEmpty();
+                return new LocalPostgres.NoData(unfinished);
             }
         } catch (IOException e) {
             return new LocalPostgres.NoData(

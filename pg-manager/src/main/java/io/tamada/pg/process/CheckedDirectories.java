@@ -1,7 +1,6 @@
 package io.tamada.pg.process;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,9 +12,16 @@ import org.jspecify.annotations.Nullable;
 /// a volume that is mounted on their paths later.
 public final class CheckedDirectories {
 
+    /// @param above the mount of the directory that holds the target
+    /// @param target the path without its symbolic links
     /// @param pinned whether any other directory is a change. Otherwise a script may create it
     ///   again.
-    private record Seen(@Nullable FileId id, Mounts.Mount mount, boolean link, boolean pinned) {}
+    private record Seen(
+            @Nullable FileId id,
+            Mounts.Mount mount,
+            Mounts.Mount above,
+            Path target,
+            boolean pinned) {}
 
     private final Map<Path, Seen> seen = new HashMap<>();
     private @Nullable String change;
@@ -36,7 +42,15 @@ public final class CheckedDirectories {
     public synchronized void unpin(Path directory) throws IOException {
         verify();
         seen.computeIfPresent(
-                directory, (_, last) -> new Seen(last.id(), last.mount(), last.link(), false));
+                directory,
+                (_, last) -> new Seen(last.id(), last.mount(), last.above(), last.target(), false));
+    }
+
+    /// Declares that a path leads elsewhere.
+    public synchronized void disown(Path directory) {
+        change =
+                directory
+                        + " is no longer the directory that was checked, as after a late mount; it is left as it is";
     }
 
     /// Accepts what the paths lead to now.
@@ -45,11 +59,17 @@ public final class CheckedDirectories {
     }
 
     private static Seen look(Path directory, boolean pinned) {
+        Path target = Mounts.target(directory);
         return new Seen(
                 FileId.of(Mounts.nearestExisting(directory)),
                 Mounts.of(directory),
-                Files.isSymbolicLink(directory),
+                Mounts.of(parent(target)),
+                target,
                 pinned);
+    }
+
+    private static Path parent(Path path) {
+        return Objects.requireNonNullElse(path.getParent(), path);
     }
 
     /// Whether a path has ever been seen to lead elsewhere.
@@ -63,13 +83,13 @@ public final class CheckedDirectories {
             }
             Seen now = look(directory, false);
             boolean known = !now.mount().equals(Mounts.Mount.UNKNOWN);
-            // A script may put a link to another volume in its place.
-            boolean linked = !before.link() && now.link();
+            // A script may point a link to another volume. A late mount can also bring a link.
+            boolean linked =
+                    !now.target().equals(before.target())
+                            && Mounts.of(parent(before.target())).equals(before.above());
             boolean mounted = known && !linked && !now.mount().equals(before.mount());
             if (before.pinned() || mounted) {
-                change =
-                        directory
-                                + " is no longer the directory that was checked, as after a late mount; it is left as it is";
+                disown(directory);
             } else if (known) {
                 entry.setValue(now);
             }

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 
 /// Finds the mount on which a path is.
 public final class Mounts {
+    private static final int LINKS_MAX = 8;
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
     /// @param id is valid only while it is mounted
@@ -22,6 +23,26 @@ public final class Mounts {
     public static Path nearestExisting(Path path) {
         Path parent = path.toAbsolutePath().getParent();
         return parent == null || Files.exists(path) ? path : nearestExisting(parent);
+    }
+
+    /// Returns where the symbolic links in a path lead, even if nothing is there.
+    public static Path target(Path path) {
+        return target(path.toAbsolutePath(), LINKS_MAX);
+    }
+
+    private static Path target(Path path, int links) {
+        Path parent = path.getParent();
+        Path direct =
+                parent == null
+                        ? path
+                        : target(parent, links).resolve(path.getFileName()).normalize();
+        try {
+            return links > 0 && Files.isSymbolicLink(direct)
+                    ? target(direct.resolveSibling(Files.readSymbolicLink(direct)), links - 1)
+                    : direct;
+        } catch (IOException _) {
+            return direct;
+        }
     }
 
     /// Returns the mount that has the path, or would get it if it were created.

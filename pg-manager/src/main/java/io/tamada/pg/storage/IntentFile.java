@@ -31,6 +31,7 @@ public final class IntentFile {
 
     private final DataDirectory data;
     private final List<Path> places;
+    private final List<Path> methodPlaces;
 
     public IntentFile(DataDirectory data, Path pgpass) {
         this.data = data;
@@ -41,6 +42,10 @@ public final class IntentFile {
                 List.of(
                         root.resolveSibling(root.getFileName() + ".intent"),
                         pgpass.resolveSibling("tamada-" + unique + ".intent"));
+        methodPlaces =
+                places.stream()
+                        .map(file -> file.resolveSibling(file.getFileName() + ".method"))
+                        .toList();
     }
 
     /// Returns when the record is durable.
@@ -66,10 +71,41 @@ public final class IntentFile {
                 "Work of Tamada on "
                         + data.root()
                         + ". Delete this file if you replace that data by hand.");
+        write(places, text.toString());
+        methodEnded();
+    }
+
+    /// Notes that a user's method runs, until the next change of the intent. It may replace the
+    /// directory, to which the intent then no longer applies.
+    ///
+    /// @param place that of the directory when the method began
+    public void methodRuns(String place) throws IOException {
+        write(methodPlaces, place);
+    }
+
+    public void methodEnded() throws IOException {
+        delete(methodPlaces);
+    }
+
+    /// Returns the file that [#methodRuns] has left; null for none.
+    public @Nullable Path unfinishedMethod() {
+        for (Path file : methodPlaces) {
+            try {
+                if (RuntimeFiles.isOwn(file)) {
+                    return file;
+                }
+            } catch (IOException _) {
+                // The method has just ended.
+            }
+        }
+        return null;
+    }
+
+    private static void write(List<Path> files, String text) throws IOException {
         try {
-            write(places.getFirst(), text.toString());
+            write(files.getFirst(), text);
         } catch (IOException e) {
-            write(places.getLast(), text.toString());
+            write(files.getLast(), text);
         }
     }
 
@@ -79,7 +115,12 @@ public final class IntentFile {
     }
 
     public void delete() throws IOException {
-        for (Path file : places) {
+        methodEnded();
+        delete(places);
+    }
+
+    private static void delete(List<Path> files) throws IOException {
+        for (Path file : files) {
             if (RuntimeFiles.isOwn(file) && Files.deleteIfExists(file)) {
                 DurableFiles.sync(file.resolveSibling("."));
             }
