@@ -5,6 +5,10 @@
 prepare_host() {
     install_packages "$1"
     block migration '5. Add members' | sed "s/17/$version/" | run "$1"
+    run "$1" <<END
+install -d -o postgres -g postgres /etc/postgresql/$version{,/main,/main/conf.d}
+echo "listen_addresses = '*'" >/etc/postgresql/$version/main/conf.d/network.conf
+END
 }
 
 take_over() {

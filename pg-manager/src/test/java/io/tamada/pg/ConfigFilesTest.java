@@ -307,17 +307,22 @@ class ConfigFilesTest {
     }
 
     @Test
-    void separateFilesHaveTheModesThatTheirReadersNeed(@TempDir Path etc) throws IOException {
+    void separateFilesObeyTheUmaskAndAreNeverWidened(@TempDir Path etc) throws IOException {
         ServerSettings settings = settings(Map.of("config_dir", etc.toString()));
         ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
         Parameters parameters = parameters(settings, PG15, MemberRole.PRIMARY, null);
         files.writeConf(parameters, null, PG15);
-        Files.setPosixFilePermissions(files.conf(), DurableFiles.OWNER_ONLY);
-
-        assertThat(files.writeConf(parameters, null, PG15)).isFalse();
+        assertThat(Files.getPosixFilePermissions(files.conf()))
+                .isSubsetOf(Files.getPosixFilePermissions(Files.createFile(etc.resolve("any"))));
         files.writeHba(List.of("local all all peer"), parameters);
-        assertThat(List.of(mode(files.conf()), mode(files.hba())))
-                .containsExactly("rw-r--r--", "rw-r-----");
+        assertThat(mode(files.hba())).endsWith("---");
+
+        Files.setPosixFilePermissions(files.conf(), DurableFiles.OWNER_ONLY);
+        assertThat(files.writeConf(parameters, null, PG15)).isFalse();
+        assertThat(files.writeConf(parameters, new RecoverySettings(Map.of(), ""), PG15)).isTrue();
+        assertThat(mode(files.conf())).isEqualTo("rw-------");
+
+        Files.setPosixFilePermissions(files.conf(), PosixFilePermissions.fromString("rw-r--r--"));
 
         files.writeConf(
                 parameters,
@@ -332,29 +337,31 @@ class ConfigFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"postgresql.base.conf", "postgresql.conf"})
-    void aCloneLosesThePathsThatItsHostLacks(String name, @TempDir Path etc) throws IOException {
-        Files.write(
-                folder.resolve(name + ".backup"),
+    void aCloneKeepsEverySettingAndThePrivacyOfItsSource(
+            String name, @TempDir Path source, @TempDir Path etc) throws IOException {
+        List<String> kept =
                 List.of(
-                        "data_directory = '/source' # comment",
                         "include_dir = 'conf.d'",
-                        "include_dir '/missing'",
+                        "include_dir 'site.d'",
                         "include 'tuning.conf'",
-                        "stats_temp_directory = '/missing'",
-                        "ssl_cert_file = '/missing'",
-                        "work_mem = 5MB"));
+                        "log_directory = '/missing/log'",
+                        "work_mem = 5MB");
+        Files.createDirectory(source.resolve("conf.d"));
+        Files.createFile(Files.createDirectory(source.resolve("site.d")).resolve("archive.conf"));
+        Files.writeString(
+                source.resolve(name),
+                "data_directory = '/source' # comment\n" + String.join("\n", kept));
+        Files.setPosixFilePermissions(source.resolve(name), DurableFiles.OWNER_ONLY);
+        DataDirectory data = new DataDirectory(folder);
 
-        new ConfigFiles(settings(Map.of("config_dir", etc.toString())), new DataDirectory(folder))
-                .restoreBackups();
+        new ConfigFiles(settings(Map.of("config_dir", source.toString())), data).saveBackups();
+        new ConfigFiles(settings(Map.of("config_dir", etc.toString())), data).restoreBackups();
 
         assertThat(Files.readAllLines(etc.resolve(name)))
-                .filteredOn(line -> !line.startsWith("#"))
-                .containsExactly(
-                        "data_directory = '" + folder + "'",
-                        "include_dir = 'conf.d'",
-                        "include_if_exists 'tuning.conf'",
-                        "ssl_cert_file = '/missing'",
-                        "work_mem = 5MB");
+                .startsWith("data_directory = '" + folder + "'")
+                .containsSequence(kept);
+        assertThat(mode(etc.resolve(name))).isEqualTo("rw-------");
         assertThat(etc.resolve("conf.d")).isDirectory();
+        assertThat(etc.resolve("site.d")).as("so that the start fails").doesNotExist();
     }
 }

@@ -21,6 +21,7 @@ import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 
 /// Changes files so that the change survives a power loss once the call has returned.
 public final class DurableFiles {
@@ -38,7 +39,8 @@ public final class DurableFiles {
         void set(Path file) throws IOException;
     }
 
-    /// Replaces a file atomically. It has these permissions from its first byte.
+    /// Replaces a file atomically. It has these permissions from its first byte, except those that
+    /// the old file denied to other users.
     ///
     /// @return false if the file already had this content
     public static boolean write(Path file, String content, Set<PosixFilePermission> permissions)
@@ -49,15 +51,40 @@ public final class DurableFiles {
     /// The same for content in an unknown encoding.
     public static boolean write(Path file, byte[] bytes, Set<PosixFilePermission> permissions)
             throws IOException {
-        boolean changed =
-                write(file, bytes, permissions, next -> setPermissions(next, permissions));
+        if (!Files.isRegularFile(file)) {
+            return write(file, bytes, permissions, next -> setPermissions(next, permissions));
+        }
+        Set<PosixFilePermission> narrowed =
+                within(permissions, Files.getPosixFilePermissions(file));
+        boolean changed = write(file, bytes, OWNER_ONLY, next -> inherit(next, file, narrowed));
         if (!changed) {
-            setPermissions(file, permissions);
+            setPermissions(file, narrowed);
         }
         return changed;
     }
 
-    /// Undoes the umask, or a later change.
+    /// Returns the wanted permissions without those for other users that the limit lacks.
+    public static Set<PosixFilePermission> within(
+            Set<PosixFilePermission> wanted, Set<PosixFilePermission> limit) {
+        return wanted.stream()
+                .filter(each -> PRIVATE_DIRECTORY.contains(each) || limit.contains(each))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /// The permissions of one group must not pass to another.
+    private static void inherit(Path next, Path old, Set<PosixFilePermission> permissions) {
+        try {
+            if (permissions.contains(PosixFilePermission.GROUP_READ)) {
+                Files.setAttribute(next, "unix:gid", Files.getAttribute(old, "unix:gid"));
+            }
+        } catch (IOException _) {
+            if (!permissions.contains(PosixFilePermission.OTHERS_READ)) {
+                return;
+            }
+        }
+        setPermissions(next, permissions);
+    }
+
     private static void setPermissions(Path file, Set<PosixFilePermission> permissions) {
         try {
             if (!Files.getPosixFilePermissions(file).equals(permissions)) {
@@ -68,7 +95,8 @@ public final class DurableFiles {
         }
     }
 
-    /// The same with further attributes. If they cannot be set, the old file stays.
+    /// Replaces a file with one that has these permissions less the umask, and further attributes.
+    /// If they cannot be set, the old file stays.
     public static boolean write(
             Path file, byte[] bytes, Set<PosixFilePermission> permissions, Attributes attributes)
             throws IOException {

@@ -43,7 +43,11 @@ public final class ConfigFiles {
     /// Such as `sslpassword=` in a connection string, or `SECRET_KEY=` in a command.
     private static final Pattern SECRET =
             Pattern.compile(
-                    "(?im)^[^#\\n]*(password|passphrase_command|secret\\w*|token) *= *'?[^'\\s]");
+                    "(?im)^[^#\\n]*(password|passphrase_command|secret\\w*|token|_key) *= *'?[^'\\s]");
+
+    /// Debian's `psql` reads the parameters as the user who calls it.
+    private static final Set<PosixFilePermission> PUBLIC =
+            PosixFilePermissions.fromString("rw-r--r--");
 
     private final ServerSettings settings;
     private final DataDirectory data;
@@ -91,6 +95,8 @@ public final class ConfigFiles {
             @Nullable RecoverySettings recovery,
             PgVersion version)
             throws IOException {
+        Set<PosixFilePermission> before =
+                Files.exists(conf()) ? Files.getPosixFilePermissions(conf()) : PUBLIC;
         keepBase(customConf);
         StringBuilder text = new StringBuilder(HEADER).append('\n');
         String include = customConf != null ? customConf : baseConf().getFileName().toString();
@@ -109,7 +115,7 @@ public final class ConfigFiles {
             text.append("\n# recovery\n");
             recoveryLines(text, recovery, data.hasStandbySignal());
         }
-        return write(conf(), text.toString());
+        return write(conf(), text.toString().getBytes(StandardCharsets.UTF_8), before);
     }
 
     private void recoveryLines(StringBuilder text, RecoverySettings recovery, boolean standby)
@@ -268,7 +274,11 @@ public final class ConfigFiles {
         if (Files.exists(conf())) {
             Files.move(conf(), baseConf(), StandardCopyOption.ATOMIC_MOVE);
         } else if (Files.exists(data.file("postgresql.conf"))) {
-            write(baseConf(), Files.readAllBytes(data.file("postgresql.conf")));
+            Path original = data.file("postgresql.conf");
+            write(
+                    baseConf(),
+                    Files.readAllBytes(original),
+                    Files.getPosixFilePermissions(original));
         } else {
             write(baseConf(), "");
         }
@@ -366,15 +376,29 @@ public final class ConfigFiles {
                 write(e.getValue(), Files.readAllBytes(e.getKey()));
             }
         }
+        Path base = settings.customConf == null ? included(null) : null;
+        write(
+                data.file(SourceFiles.FILE),
+                SourceFiles.describe(
+                        backups().keySet(),
+                        // Only the record of a separate directory is kept current.
+                        base == null || base.startsWith(data.root())
+                                ? List.of()
+                                : InheritedConf.emptyDirectories(base)));
     }
 
     /// Restores the files that a clone or rewind did not copy, and fits the base file to this host.
     public void restoreBackups() throws IOException {
+        SourceFiles source = SourceFiles.read(data);
         Set<Path> restored = new HashSet<>();
         for (Map.Entry<Path, Path> e : backups().entrySet()) {
             if (!Files.exists(e.getKey()) && Files.isRegularFile(e.getValue())) {
                 Files.createDirectories(settings.configDir);
-                write(e.getKey(), Files.readAllBytes(e.getValue()));
+                write(
+                        e.getKey(),
+                        Files.readAllBytes(e.getValue()),
+                        source.mode(e.getKey())
+                                .orElse(Files.getPosixFilePermissions(e.getValue())));
                 restored.add(e.getKey());
             }
         }
@@ -382,7 +406,7 @@ public final class ConfigFiles {
         if (base != null && (restored.contains(base) || base.startsWith(data.root()))) {
             write(
                     base,
-                    new InheritedConf(settings.configDir, data.root())
+                    new InheritedConf(settings.configDir, data.root(), source)
                             .fitted(Files.readAllBytes(base)));
         }
     }
@@ -402,11 +426,21 @@ public final class ConfigFiles {
     }
 
     private boolean write(Path file, byte[] content) throws IOException {
-        return DurableFiles.write(file, content, permissions(file, content));
+        return write(file, content, PUBLIC);
     }
 
-    /// Outside the data directory, the modes are those of Debian, whose `psql` reads the parameters
-    /// as the user who calls it.
+    /// A new file obeys the umask, except in the data directory, where PostgreSQL's files do not.
+    ///
+    /// @param limit the mode of the file that it stems from
+    private boolean write(Path file, byte[] content, Set<PosixFilePermission> limit)
+            throws IOException {
+        Set<PosixFilePermission> mode = DurableFiles.within(permissions(file, content), limit);
+        return (Files.exists(file) || file.startsWith(data.root()))
+                ? DurableFiles.write(file, content, mode)
+                : DurableFiles.write(file, content, mode, _ -> {});
+    }
+
+    /// Returns the widest mode for a file.
     private Set<PosixFilePermission> permissions(Path file, byte[] content) {
         if (file.startsWith(data.root())) {
             return DurableFiles.permissionsIn(data.root());
@@ -415,6 +449,6 @@ public final class ConfigFiles {
                 file.equals(hba())
                         || file.equals(ident())
                         || SECRET.matcher(new String(content, StandardCharsets.ISO_8859_1)).find();
-        return PosixFilePermissions.fromString(secret ? "rw-r-----" : "rw-r--r--");
+        return secret ? PosixFilePermissions.fromString("rw-r-----") : PUBLIC;
     }
 }

@@ -132,7 +132,7 @@ public final class ServerStart {
             ResentSegment.completeBeforeStart(instance.data);
             Parameters parameters = write(instance, mode);
             TemporaryLogin.remove(instance);
-            makeDirectories(parameters);
+            makeDirectories(instance, parameters);
             LockFiles locks = new LockFiles(instance);
             locks.releaseData();
             locks.releaseSockets(parameters);
@@ -192,7 +192,18 @@ public final class ServerStart {
         };
     }
 
-    private static void makeDirectories(Parameters parameters) throws IOException {
+    private static void makeDirectories(PostgresInstance instance, Parameters parameters)
+            throws IOException, InterruptedException {
+        if (!instance.data.version().atLeast(150_000)
+                && !instance.settings.configDir.equals(instance.data.root())) {
+            // Debian's own file puts it under /run. Without it, the server runs but keeps no
+            // statistics.
+            boolean _ =
+                    instance.data
+                            .file(instance.configured("stats_temp_directory"))
+                            .toFile()
+                            .mkdirs();
+        }
         for (String name : List.of("unix_socket_directories", "stats_temp_directory")) {
             String value = parameters.values().getOrDefault(name, "");
             for (String directory : value.split(",", -1)) {
