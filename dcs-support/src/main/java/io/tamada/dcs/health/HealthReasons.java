@@ -1,6 +1,7 @@
 package io.tamada.dcs.health;
 
 import io.tamada.dcs.health.ClusterHealth.Reason;
+import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection;
@@ -44,6 +45,7 @@ public final class HealthReasons {
     static final AlarmCode SLOW_FAILOVER = AlarmCode.warning("slow_failover");
     static final AlarmCode NOT_PROMOTABLE = AlarmCode.warning("promotion_obstacle");
 
+    static final AlarmCode LACKS_SETTING = AlarmCode.warning("candidate_lacks_setting");
     static final AlarmCode NOT_REHEARSED = AlarmCode.warning("not_rehearsed");
 
     private final HealthFacts facts;
@@ -222,6 +224,27 @@ public final class HealthReasons {
         Objection lag = HealthFacts.lag(facts.view(), facts.settings(), name, answer);
         if (lag != null && !answer.tags().noFailover()) {
             add(name, LAGGING, lag.sentence(), "check its disk and network throughput");
+        }
+        if (!answer.tags().noFailover()) {
+            duty(
+                    name,
+                    leader,
+                    MemberObservations.ARCHIVES,
+                    "archive WAL",
+                    "archive_mode and archive_command");
+            duty(name, leader, MemberObservations.OFFERS_TLS, "offer TLS", "ssl");
+        }
+    }
+
+    private void duty(
+            MemberName name, MemberName leader, String observation, String what, String settings) {
+        if (Boolean.TRUE.equals(facts.report(leader).observed(observation))
+                && Boolean.FALSE.equals(facts.report(name).observed(observation))) {
+            add(
+                    name,
+                    LACKS_SETTING,
+                    "would not %s after a promotion, as %s does".formatted(what, leader),
+                    "compare " + settings + " on both, also in included files");
         }
     }
 

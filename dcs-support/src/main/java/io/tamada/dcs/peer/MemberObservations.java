@@ -23,5 +23,11 @@ public final class MemberObservations {
     /// The names of the settings that are meant only for the time of a change.
     public static final String TRANSITIONAL_SETTINGS = "transitional_settings";
 
+    /// Whether the running server archives WAL as a primary, or would.
+    public static final String ARCHIVES = "archives";
+
+    /// The same for the offer of TLS to clients.
+    public static final String OFFERS_TLS = "offers_tls";
+
     private MemberObservations() {}
 }

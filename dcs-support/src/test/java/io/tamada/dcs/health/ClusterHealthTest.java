@@ -619,4 +619,15 @@ class ClusterHealthTest {
         expect(State.HEALTHY);
         assertThat(failoverSeconds()).isEqualTo(45);
     }
+
+    @Test
+    void aCandidateThatWouldNotArchiveOrOfferTlsIsNamed() {
+        primary(A, ", 'tamada': {'observed': {'archives': true, 'offers_tls': true}}");
+        expect(State.HEALTHY);
+
+        for (String duty : List.of("archives", "offers_tls")) {
+            standby(B, END, STREAMING + ", 'tamada': {'observed': {'%s': false}}".formatted(duty));
+            expect(State.DEGRADED, "b candidate_lacks_setting");
+        }
+    }
 }

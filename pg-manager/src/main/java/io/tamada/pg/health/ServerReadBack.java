@@ -71,6 +71,7 @@ public final class ServerReadBack {
     private List<String> observed = List.of();
     private volatile List<String> asynchronous = List.of();
     private volatile List<Problem> expiring = List.of();
+    private volatile Map<String, Boolean> duties = Map.of();
 
     /// Empty on a primary, and on a standby that replays at once.
     private volatile String applyDelay = "";
@@ -162,6 +163,7 @@ public final class ServerReadBack {
                 APPLY_DELAY,
                 () -> applyDelay = checked.primary() ? "" : applyDelay(instance, version));
         checks.put(MemberObservations.ACCESS_VERSION, () -> readAccessVersion(instance));
+        checks.put("primary_duties", () -> duties = PrimaryDuties.of(instance));
         Map<String, String> errors = new LinkedHashMap<>();
         try {
             record(
@@ -263,6 +265,7 @@ public final class ServerReadBack {
         Map<String, Object> all =
                 new TreeMap<>(Map.of("checked", observed, "asynchronous_commit", asynchronous));
         all.put(MemberObservations.ACCESS_VERSION, accessVersion);
+        all.putAll(duties);
         if (!stalled.isEmpty()) {
             all.put(MemberObservations.STALLED_STANDBYS, stalled);
         }

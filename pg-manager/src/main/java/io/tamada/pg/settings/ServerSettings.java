@@ -347,4 +347,16 @@ public final class ServerSettings {
     private static @Nullable Secret secret(@Nullable String text) {
         return text == null ? null : Secret.of(text);
     }
+
+    /// Returns a parameter's value on a primary; null if it does not depend on the role.
+    public @Nullable String parameterOfPrimary(String parameter) {
+        String value = parameters.byRole().getOrDefault("primary", Map.of()).get(parameter);
+        Map<String, String> base = parameters.base();
+        if (value == null
+                && parameters.byRole().values().stream()
+                        .anyMatch(role -> role.containsKey(parameter))) {
+            return base == null ? "" : base.getOrDefault(parameter, "");
+        }
+        return value;
+    }
 }

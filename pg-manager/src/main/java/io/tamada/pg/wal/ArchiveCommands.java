@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -95,13 +94,7 @@ public final class ArchiveCommands {
 
     /// A standby's files may have a value for its role that discards WAL.
     private String asPrimary(String name) throws IOException, InterruptedException {
-        var parameters = instance.settings.parameters;
-        String value = parameters.byRole().getOrDefault("primary", Map.of()).get(name);
-        Map<String, String> base = parameters.base();
-        if (value == null
-                && parameters.byRole().values().stream().anyMatch(role -> role.containsKey(name))) {
-            value = base == null ? "" : base.getOrDefault(name, "");
-        }
+        String value = instance.settings.parameterOfPrimary(name);
         if (value == null) {
             return instance.configured(name);
         }
