@@ -18,6 +18,7 @@ import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -51,6 +52,7 @@ final class ConfigWriter {
 
     private volatile @Nullable Plan written;
     private volatile boolean keepsWal;
+    private volatile String passwords = "";
 
     private volatile InstalledFiles installed = InstalledFiles.NONE;
 
@@ -166,6 +168,7 @@ final class ConfigWriter {
         Parameters parameters = plan.parameters();
         if (recovery != null && !recovery.passfile().isEmpty()) {
             Pgpass.write(instance.settings.pgpass, recovery.passfile());
+            passwords = recovery.passfile();
         } else if (instance.settings.replication.password() != null) {
             Pgpass.reserve(instance.settings.pgpass);
         }
@@ -190,6 +193,24 @@ final class ConfigWriter {
                 InstalledFiles.of(
                         Stream.concat(Stream.of(instance.files.conf()), rules.keySet().stream())
                                 .toList());
+    }
+
+    /// The WAL receiver reads the password file only when it connects, so a cleaner of temporary
+    /// files may take it for unused.
+    void restorePasswordFile(PostgresInstance instance) {
+        Path file = instance.settings.pgpass;
+        if (passwords.isEmpty() || !Files.notExists(file) || !lock.tryLock()) {
+            return;
+        }
+        try {
+            Pgpass.write(file, passwords);
+            LOG.log(System.Logger.Level.WARNING, "Restored the deleted password file {0}", file);
+        } catch (IOException _) {
+            // That rewrite reports the failure.
+            memory.files.requestRewrite();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /// An override that is in effect on a primary is removed only on the policy's order. The policy

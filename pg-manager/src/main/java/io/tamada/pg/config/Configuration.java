@@ -327,6 +327,9 @@ public final class Configuration implements AutoCloseable {
 
     /// Checks whether what was wrong or pending still is. Called periodically.
     public void recheck(PostgresInstance instance) throws InterruptedException {
+        if (instance.postmaster.process() != null) {
+            writer.restorePasswordFile(instance);
+        }
         if (obstacle != null) {
             checkRestart(instance);
         }
