@@ -235,7 +235,7 @@ class CustomBootstrapTest {
 
         TaskResult.Failed failed = (TaskResult.Failed) made.run(new PostgresTask.Initialize());
 
-        assertThat(failed.problem()).contains("restore", "no backup in the vault", "7");
+        assertThat(failed.problem()).contains("restore", "exit code 7").doesNotContain("vault");
         assertThat(made.look()).isEqualTo(new LocalPostgres.NoData(null));
         made.bootstrapSection.put("method", "initdb");
         made.restartAgent();
@@ -250,7 +250,7 @@ class CustomBootstrapTest {
 
         TaskResult.Failed failed = (TaskResult.Failed) made.run(new PostgresTask.FinishBootstrap());
 
-        assertThat(failed.problem()).contains("seeds are missing");
+        assertThat(failed.problem()).contains("post_bootstrap failed").doesNotContain("seeds");
     }
 
     @Test

@@ -622,7 +622,7 @@ class ClusterHealthTest {
 
     @Test
     void aCandidateThatWouldNotArchiveOrOfferTlsIsNamed() {
-        primary(A, ", 'tamada': {'observed': {'archives': true, 'offers_tls': true}}");
+        primary(A, "'tamada': {'observed': {'archives': true, 'offers_tls': true}}");
         expect(State.HEALTHY);
 
         for (String duty : List.of("archives", "offers_tls")) {

@@ -117,7 +117,7 @@ class MistakesTest {
                         second,
                         List.of("callbacks.on_reload", "is still running after 1"),
                         third,
-                        List.of("creating the replica failed", "the backup broke off")));
+                        List.of("creating the replica failed", "exit code 1")));
         refusesToRestart(primary, "no_such_library");
 
         change(primary, "postgresql: {parameters: {shared_preload_libraries: null}}");
