@@ -352,4 +352,32 @@ class BusyServerTest extends ServerFixture {
         String stat = lines(Path.of("/proc", Long.toString(process.pid()), "stat")).getFirst();
         return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[16]);
     }
+
+    @Test
+    void autovacuumEndsBeforeTheCheckpointsOfAShutdown() {
+        TestServer server =
+                server(
+                        "vacuumed",
+                        Map.of("parameters", parameters(Map.of("autovacuum_naptime", 1))));
+        server.bootstrap();
+        server.sql(
+                "CREATE TABLE public.slow WITH (autovacuum_vacuum_cost_delay = 100, autovacuum_vacuum_cost_limit = 1) AS SELECT generate_series(1, 200000)");
+        TestServer.awaitTrue(
+                "a worker",
+                () ->
+                        !server.sql(
+                                        "SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'autovacuum:%slow%'")
+                                .equals("0"));
+        // The shutdown begins only when the worker has gone, or after a minute.
+        String waits =
+                "for i in $(seq 600); do grep -q 'terminating autovacuum' '%s' && break; sleep 0.1; done"
+                        .formatted(server.site().serverLog());
+        server.section.put("before_stop", Scripts.write(folder, "waits", waits).toString());
+        server.restartAgent();
+
+        server.succeed(FAST);
+
+        assertThat(String.join("\n", lines(server.site().serverLog())))
+                .containsSubsequence("terminating autovacuum", "received fast shutdown");
+    }
 }

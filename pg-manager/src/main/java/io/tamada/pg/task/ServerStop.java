@@ -25,6 +25,8 @@ import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.settings.ShellWords;
+import io.tamada.pg.sql.Sql;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ public final class ServerStop {
     private static final Duration POLL = Duration.ofMillis(5);
     private static final int CHECKPOINTS_MAX = 8;
     private static final Duration QUICK_CHECKPOINT = Duration.ofMillis(200);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
 
     private static final Duration IMMEDIATE_WAIT = Duration.ofSeconds(10);
@@ -181,6 +184,7 @@ public final class ServerStop {
                 ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(instance));
         long previous = Long.MAX_VALUE;
         for (int round = 0; round < CHECKPOINTS_MAX; round++) {
+            endAutovacuum(instance);
             long started = time.nanos();
             boolean done =
                     Checkpoint.beforeShutdown(
@@ -195,6 +199,28 @@ public final class ServerStop {
                 return;
             }
             previous = took;
+        }
+    }
+
+    /// A vacuum dirties pages as fast as the checkpoints write them, and the shutdown ends it
+    /// anyway.
+    private static void endAutovacuum(PostgresInstance instance) {
+        String workers =
+                instance.data.version().atLeast(100_000)
+                        ? "backend_type = 'autovacuum worker'"
+                        : "client_port IS NULL AND query LIKE 'autovacuum:%'";
+        try {
+            var _ =
+                    instance.sql.call(
+                            QUERY_TIMEOUT,
+                            server ->
+                                    String.valueOf(
+                                            Sql.one(
+                                                    server,
+                                                    "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE "
+                                                            + workers)));
+        } catch (SQLException _) {
+            // The shutdown checkpoint may then take longer.
         }
     }
 
