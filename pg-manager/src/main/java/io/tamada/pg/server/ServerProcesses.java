@@ -18,7 +18,7 @@ public final class ServerProcesses {
     private static final Pattern IDLE_RECEIVER = Pattern.compile(": wal ?receiver(?!.*streaming)");
     private static final Pattern RECEIVER = Pattern.compile(": wal ?receiver");
     private static final Pattern BYSTANDER =
-            Pattern.compile(": (logger|archiver|stats collector)( |$)");
+            Pattern.compile(": (logger|syslogger|archiver|stats collector)( |$)");
     private static final Pattern SENDER = Pattern.compile(": wal ?sender ");
 
     /// Matches the word after the client address in a backend's title.
