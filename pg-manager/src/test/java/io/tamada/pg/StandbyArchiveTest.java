@@ -55,11 +55,15 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     private TestServer member(String name) {
+        return member(name, restore);
+    }
+
+    private TestServer member(String name, String restoreCommand) {
         return server(
                 name,
                 Map.of(
                         "recovery_conf",
-                        Map.of("restore_command", restore),
+                        Map.of("restore_command", restoreCommand),
                         "parameters",
                         parameters(
                                 Map.of(
@@ -241,17 +245,23 @@ class StandbyArchiveTest extends ServerFixture {
 
     @Test
     void aTimelineNumberThatWasSeenInTheArchiveIsNotUsedWhileItIsSilent() throws IOException {
+        // The search begins with the first probe. That of another agent may still be running.
+        Path searches = folder.resolve("searches");
+        TestServer four = member("four", "echo %f >>" + searches + "; " + restore);
+        one.sql("SELECT pg_create_physical_replication_slot('four', true)");
+        four.succeed(new PostgresTask.Clone(one.upstream(), false));
+        four.succeed(new PostgresTask.StartStandby(one.upstream(), false, TestServer.PATIENCE));
+        TestServer.awaitTrue(
+                "the stream",
+                () -> four.sql("SELECT count(*) FROM pg_stat_wal_receiver").equals("1"));
         Files.writeString(archive.resolve("00000002.history"), "1\t0/1000000\ttrial\n");
-        two.restartAgent();
-        Files.writeString(folder.resolve("requests"), "");
-        two.await(
-                "the search", _ -> lines(folder.resolve("requests")).contains("00000003.history"));
+        four.await("the search", _ -> lines(searches).contains("00000003.history"));
         silence();
         lose(one);
 
-        promote(two, ArchiveNeed.NONE);
+        promote(four, ArchiveNeed.NONE);
 
-        assertThat(two.primary().server().timeline()).isEqualTo(Timeline.of(3));
+        assertThat(four.primary().server().timeline()).isEqualTo(Timeline.of(3));
     }
 
     @Test
