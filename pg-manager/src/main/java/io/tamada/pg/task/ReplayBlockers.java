@@ -4,7 +4,9 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.storage.WalRecords;
 import io.tamada.pg.timeline.HistoryFiles;
@@ -47,8 +49,10 @@ public final class ReplayBlockers {
 
     /// The record at which replay waits.
     ///
+    /// @param ending the process IDs of the sessions that were last told to end, with commas
     /// @param guesses how many transactions end when the deadline passes
-    private record Wait(String position, String record, Deadline until, long guesses) {}
+    private record Wait(
+            String position, String record, String ending, Deadline until, long guesses) {}
 
     private final TimeSource time;
     private @Nullable Wait wait;
@@ -73,27 +77,36 @@ public final class ReplayBlockers {
                     new Wait(
                             position,
                             recordAt(instance, Lsn.parse(position)),
+                            "",
                             Deadline.after(time, NOTICED),
                             1);
         }
         // A session that is slow to exit is found again, and no other is guessed meanwhile.
-        if (terminate(
-                instance,
-                now,
-                HOLDS_LOCK + " OR " + hasOldSnapshot(now.record()),
-                Long.MAX_VALUE)) {
-            now = new Wait(position, now.record(), Deadline.after(time, NOTICED), now.guesses());
-        } else if (now.until().hasPassed()) {
-            boolean found = terminate(instance, now, "xact_start IS NOT NULL", now.guesses());
-            now =
-                    new Wait(
-                            position,
-                            now.record(),
-                            Deadline.after(time, NOTICED),
-                            Math.min(now.guesses() * (found ? 2 : 1), Integer.MAX_VALUE));
+        String known =
+                "%s OR %s OR pid = ANY ('{%s}')"
+                        .formatted(HOLDS_LOCK, hasOldSnapshot(now.record()), now.ending());
+        String ending = terminate(instance, now, known, Long.MAX_VALUE);
+        long guesses = now.guesses();
+        if (ending == null && now.until().hasPassed() && hasLooked(instance)) {
+            ending = terminate(instance, now, "xact_start IS NOT NULL", guesses);
+            guesses = Math.min(guesses * 2, Integer.MAX_VALUE);
         }
-        wait = now;
+        wait =
+                ending == null
+                        ? now
+                        : new Wait(
+                                position,
+                                now.record(),
+                                ending,
+                                Deadline.after(time, NOTICED),
+                                guesses);
         return true;
+    }
+
+    /// On a busy host, the startup process may still wait for a CPU when its time has come.
+    private static boolean hasLooked(PostgresInstance instance) {
+        OsProcess startup = ServerProcesses.listedStartup(instance);
+        return startup == null || startup.isSleeping();
     }
 
     private static String hasOldSnapshot(String record) {
@@ -105,13 +118,13 @@ public final class ReplayBlockers {
                 : "false";
     }
 
-    /// @return whether there was such a session
-    private static boolean terminate(
+    /// @return the process IDs of those sessions, with commas; null if there was none
+    private static @Nullable String terminate(
             PostgresInstance instance, Wait at, String condition, long most) throws SQLException {
         Matcher database = DATABASE.matcher(at.record());
         String sql =
                 """
-                SELECT count(pg_terminate_backend(pid)) FROM (SELECT pid FROM pg_stat_activity
+                SELECT string_agg(pid::text, ',') FILTER (WHERE pg_terminate_backend(pid)) FROM (SELECT pid FROM pg_stat_activity
                   WHERE backend_type = 'client backend' AND pid <> pg_backend_pid() AND pg_last_wal_replay_lsn() = '%s' AND %s AND (%s)
                   ORDER BY pid IN (SELECT pid FROM pg_locks WHERE locktype = 'relation') DESC, xact_start LIMIT %s) chosen\
                 """
@@ -120,7 +133,7 @@ public final class ReplayBlockers {
                                 database.find() ? "datid = " + database.group(1) : "true",
                                 condition,
                                 most);
-        return !"0".equals(instance.sql.one(sql));
+        return instance.sql.one(sql);
     }
 
     /// Returns an empty description if the record cannot be read.
