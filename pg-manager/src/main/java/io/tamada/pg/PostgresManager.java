@@ -439,7 +439,10 @@ public final class PostgresManager implements PostgresControl {
                 time.nanos());
         delivery.update(now, seen);
         archiveSupply.update(now, asked);
-        slotProof.update(now, asked);
+        // Nothing would copy a slot again during a pause.
+        if (!memory.ordered.cluster().paused()) {
+            slotProof.update(now, asked);
+        }
         archiveRequests.update(now, seen);
         promotionArchive.update(now, seen);
         archive.update(now, seen, dataFacts.history(), memory.ordered.cluster());

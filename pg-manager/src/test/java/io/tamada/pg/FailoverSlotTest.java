@@ -149,24 +149,27 @@ class FailoverSlotTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"17", "19"})
-    void aCopyWithOtherOptionsThanTheLeadersSlotIsDropped(String version) {
+    void aCopyWithOtherOptionsThanTheLeadersSlotIsDroppedExceptInAPause(String version) {
         TestServer one = member("one", version, false);
         TestServer two = member("two", version, false);
         one.bootstrap(two);
-        two.configure(
+        Map<String, ?> slots =
                 Map.of(
-                        "slots",
+                        "feed",
                         Map.of(
-                                "feed",
-                                Map.of(
-                                        "type",
-                                        "logical",
-                                        "database",
-                                        "postgres",
-                                        "plugin",
-                                        "test_decoding"))));
+                                "type",
+                                "logical",
+                                "database",
+                                "postgres",
+                                "plugin",
+                                "test_decoding"));
+        two.configure(Map.of("slots", slots, "pause", true));
         createSlot(one, false);
         copy(two, one);
+        // Keeps the catalog rows that the copy needs.
+        one.sql("SELECT pg_copy_logical_replication_slot('feed', 'other')");
+        one.sql("SELECT pg_drop_replication_slot('feed')");
+        createSlot(one, true);
         two.await(
                 "the proof",
                 _ -> {
@@ -175,9 +178,11 @@ class FailoverSlotTest extends ServerFixture {
                             .unproven();
                 });
 
-        one.sql("SELECT pg_drop_replication_slot('feed')");
-        createSlot(one, true);
+        // This takes longer than a comparison.
+        member("three", version, false).cloneAndStart(one);
+        assertThat(two.standby().server().slots()).containsKey("feed");
 
+        two.configure(Map.of("slots", slots));
         two.await("the drop", _ -> two.standby().server().slots().isEmpty());
     }
 }
