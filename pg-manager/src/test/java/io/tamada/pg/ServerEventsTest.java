@@ -188,7 +188,11 @@ class ServerEventsTest extends ServerFixture {
                         "one",
                         Map.of(
                                 "pre_promote",
-                                Scripts.write(folder, "promote", "test -e " + allowed).toString(),
+                                Scripts.write(
+                                                folder,
+                                                "promote",
+                                                "echo hush >&2; test -e " + allowed)
+                                        .toString(),
                                 "before_stop",
                                 Scripts.write(folder, "stop", "cat " + pidFile + " >" + stops)
                                         .toString()));
@@ -201,7 +205,10 @@ class ServerEventsTest extends ServerFixture {
         assertThat(one.run(promote))
                 .isInstanceOfSatisfying(
                         TaskResult.Failed.class,
-                        failed -> assertThat(failed.problem()).contains("pre_promote"));
+                        failed ->
+                                assertThat(failed.problem())
+                                        .contains("pre_promote")
+                                        .doesNotContain("hush"));
         assertThat(one.look()).isInstanceOf(LocalPostgres.Standby.class);
 
         Files.createFile(allowed);

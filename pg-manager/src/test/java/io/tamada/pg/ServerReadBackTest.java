@@ -89,6 +89,13 @@ class ServerReadBackTest extends ServerFixture {
         assertThat(await(server, instance, "access_rules_not_loaded"))
                 .contains("pg_hba.conf line 7", "md6");
         Files.writeString(instance.files.hba(), rules);
+        await(server, instance);
+
+        append(instance.files.hba(), "host all all all ident map=two hush\n");
+        assertThat(await(server, instance, "access_rules_not_loaded"))
+                .contains("pg_hba.conf line 7")
+                .doesNotContain("hush");
+        Files.writeString(instance.files.hba(), rules);
 
         Path base = server.data().resolve("postgresql.base.conf");
         String valid = append(base, "enable_sort = 'unterminated\n");

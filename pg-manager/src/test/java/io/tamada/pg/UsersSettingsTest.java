@@ -95,6 +95,20 @@ class UsersSettingsTest extends ServerFixture {
     }
 
     @Test
+    void aFailedStartGivesThePlaceOfAMisquotedCommandButNotItsText() throws IOException {
+        TestServer primary = server("one");
+        primary.bootstrap();
+        Files.writeString(
+                primary.data().resolve("postgresql.base.conf"),
+                "archive_command = 'KEY='hush' put %p'\n");
+
+        assertThat(primary.run(new PostgresTask.Restart(null, TestServer.PATIENCE)))
+                .asString()
+                .contains("syntax error", "line 1")
+                .doesNotContain("hush");
+    }
+
+    @Test
     void aHandoverWritesNoPaddingForItsStandbysToReceive() {
         TestServer primary = server("one");
         primary.bootstrap(server("two"));

@@ -4,6 +4,7 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberName;
 import io.tamada.pg.config.RequiredStandbys;
 import io.tamada.pg.config.RunningParameters;
+import io.tamada.pg.server.ServerMessages;
 import io.tamada.pg.sql.OldNames;
 import io.tamada.pg.sql.Sql;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ enum ServerCondition {
                                         "pg_ident_file_mappings",
                                         "map_name")));
             }
-            return found;
+            return found.stream().map(ServerMessages::publishable).toList();
         }
     },
 

@@ -100,6 +100,7 @@ public final class ServerLog {
                                 l.contains("FATAL:")
                                         || l.contains("PANIC:")
                                         || l.contains("HINT:")
+                                        || l.contains("syntax error in file")
                                         || l.contains("could not"))
                         .toList();
         List<String> chosen = serious.isEmpty() ? lines : serious;

@@ -15,12 +15,22 @@ public final class ServerMessages {
     /// The server quotes a command that has failed.
     private static final Pattern COMMAND = Pattern.compile("(command)(?: [\"«»].*[\"«»]| was: .*)");
 
+    /// It also quotes the word at which it fails to read a line, which may be part of a password.
+    private static final Pattern WORD =
+            Pattern.compile(
+                    "(name=value format|authentication option name|RADIUS secret list|LDAP URL):? .*|, near token .*");
+
     private ServerMessages() {}
+
+    /// Returns a message without what it quotes of the user's commands and secrets.
+    public static String publishable(String message) {
+        return WORD.matcher(COMMAND.matcher(message).replaceAll("$1")).replaceAll("$1").strip();
+    }
 
     public static List<String> in(String output) {
         return output.lines()
                 .filter(line -> OWN.matcher(line).find() && !line.contains("STATEMENT:  "))
-                .map(line -> COMMAND.matcher(line).replaceAll("$1").strip())
+                .map(ServerMessages::publishable)
                 .toList();
     }
 }
