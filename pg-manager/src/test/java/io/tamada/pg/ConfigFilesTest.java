@@ -148,6 +148,31 @@ class ConfigFilesTest {
     }
 
     @Test
+    void recoverySettingsAmongTheParametersOfARoleApply() {
+        ServerSettings settings =
+                settings(
+                        Map.of(
+                                "parameters",
+                                Map.of("Archive_Cleanup_Command", "clean"),
+                                "parameters_replica",
+                                Map.of("restore_command", "near"),
+                                "parameters_standby_leader",
+                                Map.of("restore_command", "far", "recovery_min_apply_delay", "x")));
+        ClusterSettings cluster = ClusterSettings.DEFAULT;
+
+        assertThat(RecoverySettings.standby(settings, cluster, PG15, LEADER, false).parameters())
+                .containsEntry("restore_command", "near")
+                .containsEntry("archive_cleanup_command", "clean");
+        assertThat(RecoverySettings.standby(settings, cluster, PG15, LEADER, true).parameters())
+                .containsEntry("restore_command", "far");
+        assertThat(RecoverySettings.readsArchive(settings, cluster)).isTrue();
+        assertThat(RecoverySettings.problems(settings, cluster))
+                .singleElement()
+                .asString()
+                .startsWith("postgresql.parameters_standby_leader");
+    }
+
+    @Test
     void whatWeWouldAddGivesWayToTheUsersValue() throws IOException {
         ServerSettings settings =
                 settings(Map.of("parameters", Map.of("wal_retrieve_retry_interval", "3s")));
@@ -322,13 +347,24 @@ class ConfigFilesTest {
         assertThat(files.writeConf(parameters, new RecoverySettings(Map.of(), ""), PG15)).isTrue();
         assertThat(mode(files.conf())).isEqualTo("rw-------");
 
-        Files.setPosixFilePermissions(files.conf(), PosixFilePermissions.fromString("rw-r--r--"));
+        Files.setPosixFilePermissions(files.conf(), PosixFilePermissions.fromString("r--------"));
+        assertThat(files.writeConf(parameters, null, PG15)).isTrue();
+        assertThat(mode(files.conf())).isEqualTo("r--------");
 
-        files.writeConf(
-                parameters,
-                new RecoverySettings(Map.of("primary_conninfo", "host=a sslpassword=b"), ""),
-                PG15);
-        assertThat(mode(files.conf())).isEqualTo("rw-r-----");
+        for (String secret :
+                List.of(
+                        "host=a sslpassword=b",
+                        "REPO1_CIPHER_PASS=b get",
+                        "SECRET='b' get",
+                        "get --repo1-s3-key=b",
+                        "get --password b",
+                        "curl https://a:b@archive/%f")) {
+            Files.setPosixFilePermissions(
+                    files.conf(), PosixFilePermissions.fromString("rw-r--r--"));
+            files.writeConf(
+                    parameters, new RecoverySettings(Map.of("primary_conninfo", secret), ""), PG15);
+            assertThat(mode(files.conf())).as(secret).isEqualTo("rw-r-----");
+        }
     }
 
     private static String mode(Path file) throws IOException {

@@ -40,7 +40,7 @@ public final class DurableFiles {
     }
 
     /// Replaces a file atomically. It has these permissions from its first byte, except those that
-    /// the old file denied to other users.
+    /// the old file lacked.
     ///
     /// @return false if the file already had this content
     public static boolean write(Path file, String content, Set<PosixFilePermission> permissions)
@@ -63,11 +63,12 @@ public final class DurableFiles {
         return changed;
     }
 
-    /// Returns the wanted permissions without those for other users that the limit lacks.
+    /// Returns the wanted permissions without those that the limit lacks. The owner can always
+    /// read.
     public static Set<PosixFilePermission> within(
             Set<PosixFilePermission> wanted, Set<PosixFilePermission> limit) {
         return wanted.stream()
-                .filter(each -> PRIVATE_DIRECTORY.contains(each) || limit.contains(each))
+                .filter(each -> each == PosixFilePermission.OWNER_READ || limit.contains(each))
                 .collect(Collectors.toUnmodifiableSet());
     }
 

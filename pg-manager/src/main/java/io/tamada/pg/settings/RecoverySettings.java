@@ -1,6 +1,7 @@
 package io.tamada.pg.settings;
 
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
@@ -10,8 +11,8 @@ import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.ServerAddress;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -64,16 +65,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
             Upstream upstream,
             boolean leading) {
         Map<String, String> p = new TreeMap<>();
-        Map<String, String> wanted = new TreeMap<>(settings.recoveryConf);
-        Map<String, String> generic = settings.parameters.base();
-        if (generic != null) {
-            generic.forEach((name, value) -> {
-                if (NAMES.contains(name)) {
-                    wanted.put(name, value);
-                }
-            });
-        }
-        named(wanted, version)
+        named(configured(settings, leading), version)
                 .forEach((name, value) -> {
                     if (!name.startsWith("recovery_target") && !name.equals("standby_mode")) {
                         p.put(name, value);
@@ -133,8 +125,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
 
     /// Returns the commands of a standby that a `CommandTrial` tries.
     public static Map<String, String> commands(ServerSettings settings, ClusterSettings cluster) {
-        Map<String, String> all = new TreeMap<>(settings.recoveryConf);
-        all.putAll(Objects.requireNonNullElse(settings.parameters.base(), Map.of()));
+        Map<String, String> all = configured(settings, false);
         StandbyCluster remote = cluster.standbyCluster();
         if (remote != null) {
             putIfPresent(all, "restore_command", remote.restoreCommand());
@@ -150,21 +141,42 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
 
     /// Whether a standby gets a `restore_command`.
     public static boolean readsArchive(ServerSettings settings, ClusterSettings cluster) {
-        Map<String, String> generic =
-                Objects.requireNonNullElse(settings.parameters.base(), Map.of());
-        return settings.recoveryConf.containsKey("restore_command")
-                || generic.containsKey("restore_command")
+        return configured(settings, false).containsKey("restore_command")
                 || cluster.isStandbyCluster();
+    }
+
+    /// Returns what the user has set for a standby or a standby leader, in any section.
+    private static Map<String, String> configured(ServerSettings settings, boolean leading) {
+        Map<String, String> all = new TreeMap<>(settings.recoveryConf);
+        all.putAll(among(settings.parameters.base()));
+        all.putAll(
+                among(
+                        settings.parameters.variant(
+                                leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA)));
+        return all;
+    }
+
+    private static Map<String, String> among(@Nullable Map<String, String> parameters) {
+        Map<String, String> found = new TreeMap<>();
+        if (parameters != null) {
+            parameters.forEach((name, value) -> found.put(name.toLowerCase(Locale.ROOT), value));
+        }
+        found.keySet().retainAll(NAMES);
+        return found;
     }
 
     /// Returns a message for each value that is ignored because a standby would not start with it.
     public static List<String> problems(ServerSettings settings, ClusterSettings cluster) {
         Map<String, String> delays = new TreeMap<>();
         putIfPresent(delays, "postgresql.recovery_conf", settings.recoveryConf.get(DELAY));
-        Map<String, String> generic = settings.parameters.base();
-        if (generic != null) {
-            putIfPresent(delays, "postgresql.parameters", generic.get(DELAY));
-        }
+        putIfPresent(delays, "postgresql.parameters", among(settings.parameters.base()).get(DELAY));
+        settings.parameters
+                .byRole()
+                .forEach((role, variant) ->
+                        putIfPresent(
+                                delays,
+                                "postgresql.parameters_" + role,
+                                among(variant).get(DELAY)));
         StandbyCluster remote = cluster.standbyCluster();
         if (remote != null) {
             putIfPresent(delays, "standby_cluster", remote.recoveryMinApplyDelay());

@@ -40,10 +40,11 @@ public final class ConfigFiles {
     private static final Pattern INCLUDE = Pattern.compile("include '(.*)'");
     private static final Pattern ESCAPED = Pattern.compile("''|\\\\.");
 
-    /// Such as `sslpassword=` in a connection string, or `SECRET_KEY=` in a command.
+    /// Such as `sslpassword=` in a connection string, or in a command `SECRET_KEY=`, `--password`
+    /// or a URL with a password.
     private static final Pattern SECRET =
             Pattern.compile(
-                    "(?im)^[^#\\n]*(password|passphrase_command|secret\\w*|token|_key) *= *'?[^'\\s]");
+                    "(?im)^[^#\\n]*((pass(word|phrase\\w*)?|secret\\w*|token|[_-]key) *= *'*[^'\\s]|--pass\\w* |://[^\\s:/@]*:[^\\s/]+@)");
 
     /// Debian's `psql` reads the parameters as the user who calls it.
     private static final Set<PosixFilePermission> PUBLIC =
