@@ -300,17 +300,20 @@ static void detach(void) {
     tzset();
 }
 
-// Starts the process that lowers the priority of busy sessions. It ends with the guard, and has a session of its own, so that its
+// Runs the process that lowers the priority of busy sessions. It ends with the guard, and has a session of its own, so that its
 // work cannot use up the guard's share of the CPU. Its command line is replaced, so that nobody takes it for the guard.
-static void start_session_watch(int count, char **arguments) {
+// One that is killed may leave sessions suspended, which the next one continues.
+static void keep_session_watch(char **arguments) {
     static const char name[] = "tamada-sessions";
+    static pid_t watcher;
     pid_t guard = getpid();
     signal(SIGCHLD, SIG_IGN);
-    if (fork() != 0) {
+    if ((watcher > 0 && kill(watcher, 0) == 0) || (watcher = fork()) != 0) {
         return;
     }
+    sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){0});
     prctl(PR_SET_NAME, name);
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; arguments[i]; i++) {
         size_t length = strlen(arguments[i]);
         memset(arguments[i], 0, length);
         if (i == 0 && length >= strlen(name)) {
@@ -318,8 +321,6 @@ static void start_session_watch(int count, char **arguments) {
         }
     }
     setsid();
-    int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
-    dup2(nothing, STDOUT_FILENO);
     hold_recorded();
     resume_sessions(held_postmaster());
     while (getppid() == guard) {
@@ -354,7 +355,7 @@ static bool report_ready(void) {
     return written && nothing >= 0 && dup2(nothing, STDIN_FILENO) >= 0 && dup2(nothing, STDOUT_FILENO) >= 0;
 }
 
-static int watch(int64_t generation, int parent) {
+static int watch(int64_t generation, int parent, char **arguments) {
     if (!read_state(&lease)) {
         fprintf(stderr, "lease-guard: %s: could not read a valid state file\n", record_path);
         return 1;
@@ -387,6 +388,10 @@ static int watch(int64_t generation, int parent) {
         } else if (!agent_is_there) {
             return 0;
         }
+        // Never shortly before the server must be stopped.
+        if (!record.armed || record.ask_at - at > POLL_INTERVAL) {
+            keep_session_watch(arguments);
+        }
         wait_until(next, agent_is_there);
     }
 }
@@ -411,7 +416,6 @@ int main(int count, char **arguments) {
     }
     logs_to_journal = is_journal(STDERR_FILENO);
     detach();
-    start_session_watch(count, arguments);
     raise_priority();
-    return watch(strtoll(arguments[2], NULL, 10), parent);
+    return watch(strtoll(arguments[2], NULL, 10), parent, arguments);
 }

@@ -88,6 +88,54 @@ class BusyServerTest extends ServerFixture {
         assertThat(old.sql("SELECT to_regclass('public.lost') IS NULL")).isEqualTo("t");
     }
 
+    @Test
+    void whatUsersSetForTheirSessionsStopsNeitherACloneNorARewind() {
+        TestServer old = server("one");
+        TestServer leader = server("two");
+        old.bootstrap();
+        int version = old.primary().server().version();
+        List<String> limits = new ArrayList<>(List.of("statement_timeout"));
+        if (version >= 140_000) {
+            limits.add("idle_session_timeout");
+        }
+        if (version >= 170_000) {
+            limits.add("transaction_timeout");
+        }
+        limits.forEach(limit -> old.sql("ALTER ROLE rewinder SET " + limit + " = 1"));
+        limits.forEach(limit -> old.sql("ALTER ROLE repl SET " + limit + " = 1"));
+        leader.cloneAndStart(old);
+        leader.sql("SELECT pg_create_physical_replication_slot('one', true)");
+        leader.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        leader.sql("CHECKPOINT");
+        old.sql("CREATE TABLE public.lost (x int)");
+        old.succeed(FAST);
+
+        old.succeed(new PostgresTask.Rewind(leader.upstream()));
+
+        old.succeed(new PostgresTask.StartStandby(leader.upstream(), false, TestServer.PATIENCE));
+        old.awaitStreaming();
+        assertThat(old.sql("SELECT to_regclass('public.lost') IS NULL")).isEqualTo("t");
+    }
+
+    /// The slots of the other members are not advanced beyond it.
+    @Test
+    void aStandbyReportsTheRedoPointOfItsRestartpoint() {
+        TestServer one = server("one");
+        TestServer two = server("two");
+        one.bootstrap(two);
+        writeSegments(one, 2);
+        one.sql("CHECKPOINT");
+        Lsn redo = Lsn.parse(one.sql("SELECT redo_lsn FROM pg_control_checkpoint()"));
+        writeSegments(one, 2);
+        Lsn end = one.primary().position();
+        two.await("all WAL", _ -> !two.standby().replayed().isBefore(end));
+        assertThat(two.manager.facts().redo()).isLessThan(redo);
+
+        two.sql("CHECKPOINT");
+
+        two.await("the redo point", _ -> redo.equals(two.manager.facts().redo()));
+    }
+
     /// The kernel shows when it will next probe each connection, in hundredths of a second.
     @Test
     void aStandbyAndItsToolsProbeTheirSource() throws IOException {
@@ -348,6 +396,36 @@ class BusyServerTest extends ServerFixture {
         assertThat(nice(checkpointer)).isEqualTo(usual);
     }
 
+    @Test
+    void aKilledProcessLeavesNoSessionSuspended() throws SQLException, InterruptedException {
+        TestServer one = server("one");
+        one.bootstrap();
+        try (Connection client = connect(one);
+                LeaseGuard _ =
+                        LeaseGuard.start(
+                                LeaseGuard.Mode.ON, one.data(), "postgres", TestServer.TIME)) {
+            OsProcess backend = one.process("SELECT " + Sql.one(client, "SELECT pg_backend_pid()"));
+            TestServer.awaitTrue("the process", () -> !sessionWatchers().isEmpty());
+            List<ProcessHandle> watchers = sessionWatchers();
+            backend.signal(Signal.STOP);
+
+            watchers.forEach(ProcessHandle::destroyForcibly);
+
+            assertThat(client.isValid(60)).isTrue();
+            TestServer.awaitTrue("another process", () -> !watchers.containsAll(sessionWatchers()));
+        }
+    }
+
+    private static List<ProcessHandle> sessionWatchers() {
+        return ProcessHandle.current()
+                .descendants()
+                .filter(process -> {
+                    OsProcess found = OsProcess.of(process.pid());
+                    return found != null && found.title().startsWith("tamada-sessions");
+                })
+                .toList();
+    }
+
     private static int nice(OsProcess process) {
         String stat = lines(Path.of("/proc", Long.toString(process.pid()), "stat")).getFirst();
         return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[16]);
@@ -374,6 +452,7 @@ class BusyServerTest extends ServerFixture {
                         .formatted(server.site().serverLog());
         server.section.put("before_stop", Scripts.write(folder, "waits", waits).toString());
         server.restartAgent();
+        server.primary();
 
         server.succeed(FAST);
 
