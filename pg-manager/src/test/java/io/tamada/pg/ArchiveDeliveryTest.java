@@ -12,7 +12,9 @@ import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.archive.ArchiveCheck;
+import io.tamada.pg.archive.Delivery;
 import io.tamada.pg.process.Background;
+import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.wal.Spool;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -418,5 +421,38 @@ class ArchiveDeliveryTest extends ServerFixture {
         assertThat(lines(one.site().serverLog()))
                 .noneMatch(
                         line -> line.contains("immediate shutdown") || line.contains("abnormal"));
+    }
+
+    @Test
+    void savedWalRaisesNoAlarmWhileItsMemberReplaysAfterARewind()
+            throws IOException, InterruptedException {
+        TestServer one = archiving("one");
+        one.bootstrap();
+        String segment = fill(one, 1).getFirst();
+        one.succeed(FAST);
+        PostgresInstance site = one.site();
+        Spool.of(site).add(List.of(site.data.walDirectory().resolve(segment)));
+        LocalPostgres starting =
+                new LocalPostgres.Starting(one.stopped().control(), true, null, Duration.ZERO);
+        ManualTime time = new ManualTime();
+        AtomicInteger rounds = new AtomicInteger();
+
+        try (Delivery delivery =
+                new Delivery(
+                        new Background(time), new OrderedSettings(), rounds::incrementAndGet)) {
+            TestServer.awaitTrue(
+                    "a long start",
+                    () -> {
+                        time.advance(Duration.ofSeconds(4));
+                        assertThat(delivery.problems()).isEmpty();
+                        delivery.update(site, starting);
+                        return rounds.get() >= 4;
+                    });
+
+            time.advance(Duration.ofMinutes(1));
+            assertThat(delivery.problems())
+                    .extracting(problem -> problem.code().id())
+                    .containsExactly("wal_not_archived");
+        }
     }
 }

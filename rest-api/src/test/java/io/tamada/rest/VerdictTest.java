@@ -67,7 +67,8 @@ class VerdictTest {
                 .contains(
                         "\"state\": \"healthy\"",
                         "\"candidate\": \"pg1\"",
-                        "\"may_lose_commits\": true");
+                        "\"may_lose_commits\": true",
+                        "\"failover_seconds\": 30");
         assertThat(get("/metrics"))
                 .contains(
                         "tamada_cluster_health{scope=\"batman\",name=\"pg0\"} 0\n",

@@ -2,20 +2,29 @@ package io.tamada.ha.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.policy.Evidence;
+import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskProgress;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,5 +109,41 @@ class ObserverTest {
         observer.beginCycle(Set.of(WakeReason.STORE_CHANGED));
         assertThat(observer.observe(Memory.EMPTY, Evidence.NONE).store())
                 .isInstanceOf(StoreAnswer.Seen.class);
+    }
+
+    /// The probe shows no progress for such a task, so it would be reported as a long wait.
+    @Test
+    void a_task_that_ends_during_a_probe_is_seen_as_ended() throws Exception {
+        CompletableFuture<TaskSlot> probed = new CompletableFuture<>();
+        CompletableFuture<TaskResult> result = new CompletableFuture<>();
+        NoServer server =
+                new NoServer() {
+                    @Override
+                    public TaskResult run(PostgresTask task, TaskProgress progress) {
+                        return result.join();
+                    }
+
+                    @Override
+                    public LocalPostgres look(Deadline by) {
+                        result.complete(TaskResult.success());
+                        while (probed.join().view() instanceof TaskView.Running) {
+                            Thread.yield();
+                        }
+                        return super.look(by);
+                    }
+                };
+        Mailbox mailbox = new WakeUpQueue(time, TTL);
+        EngineContext context =
+                StubContext.of(ME, time, mailbox, Watchdog.NONE, new HaPolicy()::decide, server);
+        TaskSlot tasks = new TaskSlot(server, Watchdog.NONE, context.threads(), time, mailbox);
+        probed.complete(tasks);
+        Observer observer =
+                new Observer(
+                        context, MemberSettings.of(ME, "", ""), tasks, new Requests(), voteState);
+        tasks.begin(new PostgresTask.CrashRecovery());
+        observer.beginCycle(Set.of(WakeReason.POSTGRES_CHANGED));
+
+        assertThat(observer.observe(Memory.EMPTY, Evidence.NONE).task())
+                .isInstanceOf(TaskView.Ended.class);
     }
 }

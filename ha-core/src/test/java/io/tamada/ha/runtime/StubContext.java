@@ -9,6 +9,7 @@ import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.Mailbox;
+import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.TimeSource;
@@ -33,13 +34,23 @@ final class StubContext {
             Mailbox mailbox,
             Watchdog watchdog,
             Function<Observation, Step> policy) {
+        return of(name, time, mailbox, watchdog, policy, new NoServer());
+    }
+
+    static EngineContext of(
+            MemberName name,
+            TimeSource time,
+            Mailbox mailbox,
+            Watchdog watchdog,
+            Function<Observation, Step> policy,
+            PostgresControl server) {
         ScriptedStore store = new ScriptedStore();
         return new EngineContext(
                 "scope",
                 name,
                 store,
                 new LeaseKeeper(store, time, TTL),
-                new NoServer(),
+                server,
                 new Nobody(),
                 watchdog,
                 time,

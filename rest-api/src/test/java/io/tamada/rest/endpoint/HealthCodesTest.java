@@ -10,6 +10,8 @@ import static io.tamada.rest.Statuses.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
@@ -19,6 +21,7 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.rest.Statuses;
 import io.tamada.rest.http.Request;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -130,6 +133,16 @@ class HealthCodesTest {
             }
         }
         assertThat(found).isEqualTo(new TreeSet<>(yes));
+    }
+
+    @Test
+    void aStandbyThatRefusesQueriesIsNotHealthy() {
+        Alarm alarm =
+                AlarmCode.STANDBY_REFUSES_QUERIES.problem("closed", "wait").since(Instant.EPOCH);
+        HaStatus status = replica().build().toBuilder().alarms(List.of(alarm)).build();
+
+        assertThat(HealthCodes.code(HealthCheck.HEALTH, Map.of(), status, NOW))
+                .isEqualTo(HealthCodes.NO);
     }
 
     @Test
