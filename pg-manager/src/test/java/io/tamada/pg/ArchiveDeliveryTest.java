@@ -424,7 +424,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void savedWalRaisesNoAlarmWhileItsMemberReplaysAfterARewind()
+    void savedWalRaisesAnAlarmOnlyIfItsMemberFailsToRejoin()
             throws IOException, InterruptedException {
         TestServer one = archiving("one");
         one.bootstrap();
@@ -432,8 +432,7 @@ class ArchiveDeliveryTest extends ServerFixture {
         one.succeed(FAST);
         PostgresInstance site = one.site();
         Spool.of(site).add(List.of(site.data.walDirectory().resolve(segment)));
-        LocalPostgres starting =
-                new LocalPostgres.Starting(one.stopped().control(), true, null, Duration.ZERO);
+        LocalPostgres stopped = one.stopped();
         ManualTime time = new ManualTime();
         AtomicInteger rounds = new AtomicInteger();
 
@@ -441,15 +440,16 @@ class ArchiveDeliveryTest extends ServerFixture {
                 new Delivery(
                         new Background(time), new OrderedSettings(), rounds::incrementAndGet)) {
             TestServer.awaitTrue(
-                    "a long start",
+                    "a second round",
                     () -> {
-                        time.advance(Duration.ofSeconds(4));
-                        assertThat(delivery.problems()).isEmpty();
-                        delivery.update(site, starting);
-                        return rounds.get() >= 4;
+                        time.advance(Duration.ofMillis(100));
+                        delivery.update(site, stopped);
+                        return rounds.get() > 0;
                     });
 
             time.advance(Duration.ofMinutes(1));
+            assertThat(delivery.problems()).isEmpty();
+            time.advance(Duration.ofMinutes(10));
             assertThat(delivery.problems())
                     .extracting(problem -> problem.code().id())
                     .containsExactly("wal_not_archived");

@@ -42,8 +42,13 @@ public final class Delivery implements AutoCloseable {
 
     private static final Duration RETRY = Duration.ofSeconds(3);
 
-    /// How long a backlog is normal after a change of roles, and how long it may delay a rewind.
+    /// How long a backlog is normal once the member has rejoined, and how long it may delay a
+    /// rewind.
     private static final Duration GRACE = Duration.ofSeconds(10);
+
+    /// How long it is normal before that. Nothing is delivered during crash recovery, the leader's
+    /// first checkpoint, a rewind and the replay after it, which all take long on a busy database.
+    private static final Duration REJOIN = Duration.ofMinutes(10);
 
     /// A command that is stopped can leave half a file in the archive. So a round, which nothing
     /// waits for, gives up only on one that hangs.
@@ -98,12 +103,11 @@ public final class Delivery implements AutoCloseable {
                         || deliverableBelow != Integer.MAX_VALUE)) {
             deliverableBelow = timeline.value();
         }
-
-        // A start after a rewind takes as long as its replay, and nothing is delivered before.
         Report waiting = report;
-        if (seen instanceof LocalPostgres.Starting
-                && waiting != null
-                && !waiting.from().hasPassed()) {
+        if (waiting != null
+                && waiting.from().remaining().compareTo(GRACE) > 0
+                && (seen instanceof LocalPostgres.Primary
+                        || (seen instanceof LocalPostgres.Standby s && s.isStreaming()))) {
             report = new Report(waiting.problems(), Deadline.after(time, GRACE));
         }
         SystemId systemId = seen.systemId();
@@ -294,7 +298,7 @@ public final class Delivery implements AutoCloseable {
         Deadline from =
                 before != null && !atOnce
                         ? before.from()
-                        : Deadline.after(time, atOnce ? Duration.ZERO : GRACE);
+                        : Deadline.after(time, atOnce ? Duration.ZERO : REJOIN);
         report = problems.isEmpty() ? null : new Report(problems, from);
     }
 
