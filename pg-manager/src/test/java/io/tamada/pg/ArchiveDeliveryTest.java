@@ -18,6 +18,7 @@ import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.wal.Spool;
+import io.tamada.pg.wal.WalQueue;
 import io.tamada.testkit.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -421,6 +422,38 @@ class ArchiveDeliveryTest extends ServerFixture {
         assertThat(lines(one.site().serverLog()))
                 .noneMatch(
                         line -> line.contains("immediate shutdown") || line.contains("abnormal"));
+    }
+
+    /// A server that is killed while it flushes a segment leaves it like this.
+    @ParameterizedTest
+    @ValueSource(strings = {"restart", "promotion", "rejoin"})
+    void aSegmentThatACrashLeftUnmarkedIsArchived(String next) throws IOException {
+        TestServer one = archiving("one");
+        TestServer two = archiving("two");
+        one.bootstrap(two);
+        List<String> segments = fill(one, 2);
+        catchUp(two, one);
+        assertThat(one.manager.fence(one.soon())).isTrue();
+        WalQueue wal = new WalQueue(one.site().data.walDirectory());
+        Files.delete(wal.ready(segments.getLast()));
+        Files.createDirectory(archive());
+
+        switch (next) {
+            case "restart" -> one.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+            case "promotion" -> {
+                one.succeed(
+                        new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+                one.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+            }
+            default -> {
+                promote(two);
+                one.succeed(new PostgresTask.CrashRecovery());
+                one.succeed(new PostgresTask.Rewind(two.upstream()));
+                follow(one, two);
+            }
+        }
+
+        awaitArchived(one, segments);
     }
 
     @Test

@@ -48,6 +48,7 @@ public final class Backlog {
 
     /// Lists the waiting files if the stopped server was a primary, and this member's.
     public void record() throws IOException, InterruptedException {
+        UnmarkedSegments.mark(instance);
         List<String> waiting = wal.waiting();
         if (waiting.isEmpty()
                 || instance.data.hasBackupLabel()

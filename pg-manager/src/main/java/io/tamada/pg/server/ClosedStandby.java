@@ -114,9 +114,12 @@ public final class ClosedStandby {
         }
         OsProcess receiver = ServerProcesses.listedReceiver(instance);
         try {
-            int pageSize = Integer.parseInt(read.values().getOrDefault("WAL block size", "8192"));
             Lsn end =
-                    new WalEnd(instance.data.walDirectory(), timeline, read.segmentSize(), pageSize)
+                    new WalEnd(
+                                    instance.data.walDirectory(),
+                                    timeline,
+                                    read.segmentSize(),
+                                    read.pageSize())
                             .after(replayed);
             if (end == null || end.isBefore(consistent)) {
                 return null;

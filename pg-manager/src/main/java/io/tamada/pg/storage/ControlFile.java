@@ -56,6 +56,11 @@ public final class ControlFile {
         public long segmentSize() {
             return ControlFile.segmentSize(values);
         }
+
+        /// The size of a WAL page.
+        public int pageSize() {
+            return Integer.parseInt(values.getOrDefault("WAL block size", "8192"));
+        }
     }
 
     public ControlFile(DataDirectory data, Binaries binaries, CommandRunner runner) {

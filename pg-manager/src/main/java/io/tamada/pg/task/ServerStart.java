@@ -6,6 +6,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.Backlog;
+import io.tamada.pg.archive.UnmarkedSegments;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.process.DetachedLauncher;
 import io.tamada.pg.process.OsProcess;
@@ -159,6 +160,7 @@ public final class ServerStart {
         memory.files.rewriteBegins();
         return switch (mode) {
             case Mode.Primary() -> {
+                UnmarkedSegments.mark(instance);
                 memory.role.becomesPrimary();
                 yield configuration.writeForStart(instance, MemberRole.PRIMARY, null, false);
             }

@@ -1,0 +1,94 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.StartRecord;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.storage.ControlFile;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.WalEnd;
+import io.tamada.pg.storage.WalSegment;
+import io.tamada.pg.wal.ArchiveCommands;
+import io.tamada.pg.wal.WalQueue;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+
+/// Marks the segments for archiving that a stopped primary has completed, but not marked.
+///
+/// PostgreSQL writes a status file only after it has flushed the segment, and does not flush that
+/// file. So a crash or a power loss can leave a segment without one. A primary notices that only
+/// when it is about to remove the segment, and a standby removes it without archiving.
+public final class UnmarkedSegments {
+
+    private static final System.Logger LOG = System.getLogger(UnmarkedSegments.class.getName());
+
+    private UnmarkedSegments() {}
+
+    /// Does nothing unless the server was this member's primary. A failure is only logged, because
+    /// it must not prevent a start.
+    public static void mark(PostgresInstance instance) throws InterruptedException {
+        WalQueue wal = new WalQueue(instance.data.walDirectory());
+        try {
+            List<String> unmarked = find(instance, wal);
+            if (unmarked.isEmpty() || new ArchiveCommands(instance).isOff()) {
+                return;
+            }
+            for (String name : unmarked) {
+                DurableFiles.write(
+                        wal.ready(name), "", DurableFiles.permissionsIn(instance.data.root()));
+            }
+        } catch (IOException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not look for WAL segments that lack their mark for archiving: {0}",
+                    Errors.text(e));
+        }
+    }
+
+    private static List<String> find(PostgresInstance instance, WalQueue wal)
+            throws IOException, InterruptedException {
+        ControlData control = instance.control.read(Binaries.QUICK);
+        if (control == null
+                || !control.state().wasPrimary()
+                || instance.data.hasBackupLabel()
+                || StartRecord.isOfAnother(instance)) {
+            return List.of();
+        }
+        Timeline timeline = control.latestTimeline();
+        String prefix = String.format(Locale.ROOT, "%08X", timeline.value());
+        Set<String> statuses =
+                Set.copyOf(DataDirectory.names(wal.statuses(), name -> name.startsWith(prefix)));
+        // Without any status file, this timeline is not archived.
+        ControlFile.Read read =
+                statuses.isEmpty() ? null : instance.control.readAll(Binaries.QUICK);
+        if (read == null) {
+            return List.of();
+        }
+        Lsn checkpoint = control.checkpoint();
+        Lsn known =
+                Lsn.max(
+                        checkpoint,
+                        Objects.requireNonNullElse(control.minRecoveryEnd(), checkpoint));
+        Lsn end =
+                new WalEnd(wal.directory(), timeline, read.segmentSize(), read.pageSize())
+                        .after(known);
+        return DataDirectory.names(
+                wal.directory(),
+                name -> {
+                    WalSegment segment = WalSegment.parse(name, read.segmentSize());
+                    return end != null
+                            && segment != null
+                            && segment.timeline().equals(timeline)
+                            && !segment.end().isAfter(end)
+                            && !statuses.contains(name + ".ready")
+                            && !statuses.contains(name + ".done");
+                });
+    }
+}
