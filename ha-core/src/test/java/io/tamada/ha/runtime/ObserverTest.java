@@ -127,7 +127,7 @@ class ObserverTest {
                     public LocalPostgres look(Deadline by) {
                         result.complete(TaskResult.success());
                         while (probed.join().view() instanceof TaskView.Running) {
-                            Thread.yield();
+                            Thread.onSpinWait();
                         }
                         return super.look(by);
                     }
