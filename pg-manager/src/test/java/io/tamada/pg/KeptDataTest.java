@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -199,6 +200,55 @@ class KeptDataTest extends ServerFixture {
         assertThat(((TaskResult.Failed) result).problem())
                 .contains("point-in-time", "recovery_target_name");
         assertThat(auto).content().contains("'before'");
+    }
+
+    /// The restored standby also has WAL after the target, as it came from the archive.
+    @Test
+    void oneThatAnotherMemberHasCompletedIsStartedAndEndsWhereThatOneDid() throws Exception {
+        TestServer old = server("one");
+        TestServer promoted = server("two");
+        TestServer restored = server("three");
+        old.bootstrap(promoted, restored);
+        restored.sql("SELECT pg_wal_replay_pause()");
+        old.sql("CREATE TABLE public.t AS SELECT 1 AS x");
+        awaitReceived(promoted, old);
+        promoted.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        // Its agent starts it as a standby, and promotes it once more.
+        promoted.sql("SELECT pg_create_physical_replication_slot('three', true)");
+        promoted.sql("SELECT pg_switch_wal()");
+        promoted.succeed(FAST);
+        var start = new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE);
+        promoted.succeed(start);
+        promoted.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        old.sql("INSERT INTO public.t VALUES (2)");
+        awaitReceived(restored, old);
+        restored.succeed(FAST);
+        Path data = restored.data();
+        Files.writeString(
+                data.resolve("postgresql.auto.conf"),
+                "recovery_target_name = 'before'\n",
+                StandardOpenOption.APPEND);
+        Files.move(data.resolve("standby.signal"), data.resolve("recovery.signal"));
+
+        var _ = restored.manager.divergenceFrom(old.upstream(), restored.soon());
+        assertThat(((TaskResult.Failed) restored.run(start)).problem()).contains("point-in-time");
+
+        var _ = restored.manager.divergenceFrom(promoted.upstream(), restored.soon());
+        restored.succeed(start);
+        promoted.sql("INSERT INTO public.t VALUES (3)");
+        restored.follow(promoted.upstream());
+
+        restored.awaitStreaming(Timeline.of(3));
+        TestServer.awaitTrue(
+                "the rows of the new timeline",
+                () -> restored.sql("SELECT array_agg(x ORDER BY x) FROM public.t").equals("{1,3}"));
+    }
+
+    private static void awaitReceived(TestServer standby, TestServer primary) {
+        String end = primary.sql("SELECT pg_current_wal_flush_lsn()");
+        TestServer.awaitTrue(
+                "the WAL has arrived",
+                () -> standby.sql("SELECT pg_last_wal_receive_lsn() >= '" + end + "'").equals("t"));
     }
 
     /// Kubernetes does that to a volume with `fsGroup`.

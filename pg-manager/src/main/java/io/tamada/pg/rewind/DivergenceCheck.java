@@ -46,6 +46,7 @@ public final class DivergenceCheck {
         if (address == null) {
             return new Divergence.Undecided("there is no source to compare with");
         }
+        memory.role.comparedWith(source);
         String changing = OrphanedProcesses.on(instance);
         if (changing != null) {
             return new Divergence.Undecided(changing);

@@ -22,6 +22,7 @@ public final class ServerRole {
 
     private final AtomicReference<State> state =
             new AtomicReference<>(new State(MemberRole.UNINITIALIZED, null, false));
+    private volatile Upstream compared = Upstream.none();
 
     public MemberRole current() {
         return state.get().role();
@@ -82,5 +83,14 @@ public final class ServerRole {
     /// The server was seen in recovery, or its data was replaced by that of a standby.
     public void hasStandbyData() {
         state.updateAndGet(s -> new State(s.role(), s.source(), false));
+    }
+
+    public void comparedWith(Upstream leader) {
+        compared = leader;
+    }
+
+    /// Returns the server with which the data was last compared. It may no longer lead.
+    public Upstream lastCompared() {
+        return compared;
     }
 }

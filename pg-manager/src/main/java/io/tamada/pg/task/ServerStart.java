@@ -94,13 +94,6 @@ public final class ServerStart {
         if (obstacle == null) {
             obstacle = StartObstacles.inconsistent(instance);
         }
-        if (obstacle == null && mode instanceof Mode.Standby) {
-            try {
-                obstacle = StartObstacles.targetedRecovery(instance);
-            } catch (IOException e) {
-                return blocked(e, fence);
-            }
-        }
         if (obstacle == null && instance.postmaster.isSingleUser()) {
             obstacle =
                     "the data directory is in use by a server in single-user mode: wait"
@@ -110,6 +103,15 @@ public final class ServerStart {
             obstacle =
                     "could not kill the remaining processes of a dead server on "
                             + instance.data.root();
+        }
+        if (obstacle == null && mode instanceof Mode.Standby standby) {
+            try {
+                obstacle =
+                        PreparedRecovery.release(
+                                instance, standby.upstream(), memory.role.lastCompared());
+            } catch (IOException e) {
+                return blocked(e, fence);
+            }
         }
         if (obstacle != null) {
             return failed(obstacle, false);
@@ -169,7 +171,9 @@ public final class ServerStart {
                 new Backlog(instance).record();
                 new CopyMark(instance.data).keep();
                 new RestoreGate(instance.data).reset();
-                if (RecoverySettings.readsArchive(instance.settings, memory.ordered.cluster())) {
+                if (instance.data.hasBackupLabel()
+                        && RecoverySettings.readsArchive(
+                                instance.settings, memory.ordered.cluster())) {
                     LeaderHistory.fetch(instance, upstream);
                 }
                 memory.role.startsAsStandby(source);

@@ -3,6 +3,7 @@ package io.tamada.pg.timeline;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.PostgresInstance;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.util.List;
 
 /// Tells a restored backup the history of its upstream, before its first start.
 ///
@@ -46,7 +48,7 @@ public final class LeaderHistory {
     public static void fetch(PostgresInstance instance, Upstream upstream)
             throws InterruptedException {
         ServerAddress address = RecoverySettings.address(upstream, instance.settings);
-        if (address == null || !instance.data.hasBackupLabel()) {
+        if (address == null) {
             return;
         }
         try {
@@ -68,13 +70,16 @@ public final class LeaderHistory {
             throws IOException, SQLException, InterruptedException {
         DataDirectory data = instance.data;
         Timeline own = control.control().latestTimeline();
+        List<TimelineHistory.Switch> forks;
         try (RemoteSession connection = RemoteLogin.open(instance, source)) {
             SourceHistory theirs = SourceHistory.read(connection);
+            forks =
+                    theirs.history().switches().stream()
+                            .dropWhile(fork -> !fork.parent().equals(own))
+                            .toList();
             if (!theirs.systemId().equals(control.control().systemId().value())
-                    || theirs.history().switches().stream()
-                            .noneMatch(fork ->
-                                    fork.parent().equals(own)
-                                            && fork.at().isAfter(control.control().checkpoint()))) {
+                    || forks.isEmpty()
+                    || !forks.getFirst().at().isAfter(control.control().checkpoint())) {
                 return;
             }
             for (int timeline = own.value() + 1;
@@ -82,7 +87,23 @@ public final class LeaderHistory {
                     timeline++) {
                 fetchHistory(data, connection, timeline);
             }
-            fetchFirstSegment(data, connection, theirs, control.segmentSize());
+            fetchFirstSegment(
+                    data,
+                    connection,
+                    theirs.timeline(),
+                    forks.getLast().at(),
+                    control.segmentSize());
+        }
+        if (forks.size() > 1) {
+            // The local WAL may go on past the first fork. A stream has used up its connection.
+            try (RemoteSession connection = RemoteLogin.open(instance, source)) {
+                fetchFirstSegment(
+                        data,
+                        connection,
+                        forks.get(1).parent(),
+                        forks.getFirst().at(),
+                        control.segmentSize());
+            }
         }
     }
 
@@ -104,11 +125,10 @@ public final class LeaderHistory {
     /// Fetches the segment up to the fork point, as a WAL receiver would have. The stream brings
     /// the rest, and a complete copy in the archive takes precedence.
     private static void fetchFirstSegment(
-            DataDirectory data, RemoteSession source, SourceHistory theirs, long size)
+            DataDirectory data, RemoteSession source, Timeline timeline, Lsn fork, long size)
             throws IOException, SQLException, InterruptedException {
-        Lsn fork = theirs.history().last().at();
         Lsn start = Lsn.of(fork.value() & -size);
-        Path file = data.walDirectory().resolve(WalSegment.name(theirs.timeline(), start, size));
+        Path file = data.walDirectory().resolve(WalSegment.name(timeline, start, size));
         if (Files.exists(file)) {
             return;
         }
@@ -118,7 +138,7 @@ public final class LeaderHistory {
             out.write(ByteBuffer.allocate(1), size - 1);
             long length = Math.max(fork.minus(start), SEGMENT_HEADER_BYTES);
             if (!source.copyWal(
-                    theirs.timeline(), start, length, size, Channels.newOutputStream(out)::write)) {
+                    timeline, start, length, size, Channels.newOutputStream(out)::write)) {
                 throw new SQLTimeoutException("timed out reading " + file.getFileName());
             }
             out.force(false);
