@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -73,9 +74,15 @@ public record ClusterSettings(
 
     /// Parses a configuration document. Never fails.
     public static ClusterSettings of(ConfigDocument document) {
-        Reader r = new Reader(document);
+        return of(document, new Reader(document));
+    }
+
+    /// Every value is read whatever the others are, so that no change uncovers an old mistake.
+    private static ClusterSettings of(ConfigDocument document, Reader r) {
         HaTimings.Adjusted timings = r.timings();
         r.problems.addAll(timings.notes());
+        r.tolerated.addAll(timings.notes());
+        ReplicationMode replication = r.replication();
         // These are read on demand, and here only for their problems.
         var _ = r.standbyTimeout();
         var _ = r.crossSite();
@@ -89,7 +96,7 @@ public record ClusterSettings(
                 r.seconds(DynamicKeys.PRIMARY_START_TIMEOUT, "master_start_timeout"),
                 r.seconds(DynamicKeys.PRIMARY_STOP_TIMEOUT, "master_stop_timeout"),
                 r.seconds(DynamicKeys.PRIMARY_RACE_BACKOFF),
-                standby != null ? ReplicationMode.asynchronous() : r.replication(),
+                standby != null ? ReplicationMode.asynchronous() : replication,
                 r.failsafe(),
                 r.flag(DynamicKeys.CHECK_TIMELINE),
                 r.flag(DynamicKeys.PAUSE),
@@ -103,15 +110,18 @@ public record ClusterSettings(
     }
 
     /// Returns the invalid values of a configuration document. Unlike [#problems()], this excludes
-    /// timings that were only adjusted to be consistent.
+    /// timings that were only adjusted to be consistent, and 0 or -1 in place of a default.
     public static List<String> mistakes(ConfigDocument document) {
-        List<String> adjusted = new Reader(document).timings().notes();
-        return of(document).problems().stream().filter(p -> !adjusted.contains(p)).toList();
+        Reader r = new Reader(document);
+        return of(document, r).problems().stream().filter(p -> !r.tolerated.contains(p)).toList();
     }
 
     private static final class Reader {
         private final ConfigDocument document;
         private final List<String> problems = new ArrayList<>();
+
+        /// The problems that are no reason to refuse a change.
+        private final List<String> tolerated = new ArrayList<>();
 
         Reader(ConfigDocument document) {
             this.document = document;
@@ -167,6 +177,13 @@ public record ClusterSettings(
             problems.add(
                     "%s: %s is not %s of at least %s%s: using %s"
                             .formatted(name, raw, form, min, limit, fallback));
+            // Operators and playbooks write 0 or -1 for a setting that their user has left out.
+            // A timing has a rule of its own.
+            if (min == key.min()
+                    && read.isPresent()
+                    && Set.of(0L, -1L).contains(read.getAsLong())) {
+                tolerated.add(problems.getLast());
+            }
             return fallback;
         }
 
@@ -215,11 +232,11 @@ public record ClusterSettings(
 
         ReplicationMode replication() {
             boolean quorum = isQuorum(DynamicKeys.SYNCHRONOUS_MODE);
+            boolean strict = flag(DynamicKeys.SYNCHRONOUS_MODE_STRICT);
+            int count = (int) amount(DynamicKeys.SYNCHRONOUS_NODE_COUNT);
             if (!quorum && !isOn(DynamicKeys.SYNCHRONOUS_MODE)) {
                 return ReplicationMode.asynchronous();
             }
-            boolean strict = flag(DynamicKeys.SYNCHRONOUS_MODE_STRICT);
-            int count = (int) amount(DynamicKeys.SYNCHRONOUS_NODE_COUNT);
             return quorum
                     ? new ReplicationMode.Quorum(count, strict)
                     : new ReplicationMode.Priority(count, strict);
