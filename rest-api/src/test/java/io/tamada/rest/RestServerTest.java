@@ -609,6 +609,44 @@ class RestServerTest {
         assertThat(answer.body()).contains(text);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "synchronous_node_count\": 0",
+                "primary_stop_timeout\": -1",
+                "master_stop_timeout\": -1",
+                "maximum_lag_on_failover\": -1"
+            })
+    void aNumberThatStandsForTheDefaultIsAcceptedWithANote(String setting) throws Exception {
+        String patch = "{\"synchronous_mode\": true, \"" + setting + "}";
+
+        assertThat(RawHttp.send(address, "PATCH", "/config?dry_run=true", patch).body())
+                .contains("using ");
+        assertThat(RawHttp.send(address, "PATCH", "/config", patch).status()).isEqualTo(200);
+        assertThat(RawHttp.get(address, "/config").body()).contains(setting);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"synchronous_mode\": true}", "{\"standby_cluster\": null}"})
+    void aStoredMistakeDoesNotStopTheChangeThatMakesItCount(String patch) throws Exception {
+        Map<String, Object> stored = new HashMap<>(Map.of("synchronous_node_count", "two"));
+        if (patch.contains("standby_cluster")) {
+            stored.putAll(Map.of("synchronous_mode", true, "standby_cluster", Map.of("port", 1)));
+        }
+        write(new DcsEntry.Config(ConfigDocument.of(stored)));
+
+        assertThat(RawHttp.send(address, "PATCH", "/config", patch).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aRestartIsAnsweredAfterTheCycleThatPublishesIt() throws Exception {
+        AtomicInteger requestsBeforeCycle = new AtomicInteger();
+        node.whileProbing = () -> requestsBeforeCycle.set(node.requests.size());
+
+        assertThat(post("/restart", "").status()).isEqualTo(200);
+        assertThat(requestsBeforeCycle).hasValue(1);
+    }
+
     @Test
     void restartIsHandedOver() throws Exception {
         Answer answer = post("/restart", "");

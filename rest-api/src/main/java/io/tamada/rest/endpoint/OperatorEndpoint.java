@@ -22,6 +22,8 @@ final class OperatorEndpoint {
     /// Added to the time that the operation itself may take.
     private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(60);
 
+    private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(2);
+
     private final HaNode node;
     private final int bytesMax;
 
@@ -103,7 +105,12 @@ final class OperatorEndpoint {
         CompletableFuture<Outcome> answer = node.request(request).toCompletableFuture();
         try {
             return switch (answer.get(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
-                case Outcome.Done() -> done;
+                case Outcome.Done() -> {
+                    // The cycle that answers writes the member key at its end. Scripts run `list`
+                    // next, so the response waits until another cycle has begun.
+                    HaStatus _ = node.freshStatus(VISIBILITY_TIMEOUT);
+                    yield done;
+                }
                 case Outcome.Refused(var reason, String text) -> refused(reason, text, action);
             };
         } catch (TimeoutException e) {
