@@ -243,9 +243,15 @@ class AgentMainTest {
     }
 
     @Test
-    void aMissingLogDirectoryIsNamed() throws IOException {
-        assertThat(validate(yaml() + "log: {dir: " + directory.resolve("logs") + "}\n"))
-                .contains("log.dir: '");
+    void whatALaterStepCanCreateIsOnlyAWarning() throws IOException {
+        Path logs = directory.resolve("logs");
+        Path file = ShelfConfiguration.write(directory, yaml() + "log: {dir: " + logs + "}\n");
+
+        assertThat(run("--validate-config", file.toString())).isEqualTo(AgentMain.OK);
+        assertThat(errors()).startsWith("warning: ").contains("log.dir: '");
+
+        Files.createFile(logs);
+        assertThat(run("--validate-config", file.toString())).isEqualTo(AgentMain.REFUSED);
     }
 
     @Test

@@ -66,6 +66,7 @@ public final class ConfigurationReference {
             | An invalid value in `log`, `journal`, `tags`, `watchdog`, `citus` or `bootstrap`, for a boolean, or for a tuning setting | Warning that names the value used instead | Error |
             | A variable that cannot be converted, unless it restricts access to the REST API | Warning; the file's value is used | Error |
             | A file that does not exist, when the environment holds a complete configuration | Warning | Error |
+            | A directory or a TLS file of the DCS that is needed and does not exist yet | Error | Warning |
             | A missing required setting; an invalid address, path, credential or DCS setting; a password left as `#FIXME` | Error | Error |
 
             ## Syntax and limits

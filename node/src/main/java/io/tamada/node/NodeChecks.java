@@ -10,30 +10,63 @@ import io.tamada.node.doctor.Doctor;
 import io.tamada.node.doctor.LinuxMachine;
 import io.tamada.node.doctor.Machine;
 import io.tamada.node.log.Redactor;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /// Read-only checks of a configuration against this host. They implement `tamada --validate-config`
 /// and `tamada doctor`.
 public final class NodeChecks {
 
+    /// The last words of the settings that name a directory or a TLS file.
+    private static final Set<String> CREATED_LATER =
+            Set.of("dir", "data_dir", "cacert", "cert", "key");
+
     private NodeChecks() {}
 
-    /// Returns all findings about the configuration and the directories and executables it names.
+    /// Returns all findings about the configuration and the directories and executables it names. A
+    /// directory or a TLS file that does not exist yet is only a warning, because a later step of a
+    /// deployment can create it.
     ///
     /// @param environment the process environment, for `PATH`
     /// @param ports whether to report ports that are in use
     public static List<Finding> validate(
             LocalConfiguration configuration, Map<String, String> environment, boolean ports) {
+        return findings(
+                configuration, environment, ports, found -> untilCreated(configuration, found));
+    }
+
+    private static Finding untilCreated(LocalConfiguration configuration, Finding found) {
+        String[] path = found.path().split("\\.", -1);
+        boolean missing =
+                CREATED_LATER.contains(path[path.length - 1])
+                        && configuration.document().at(path) instanceof String file
+                        && !file.isBlank()
+                        && file.indexOf(0) < 0
+                        && Files.notExists(Path.of(file));
+        return missing
+                ? new Finding(Finding.Severity.NOTICE, found.place(), found.path(), found.text())
+                : found;
+    }
+
+    /// @param weighed gives a finding its severity
+    private static List<Finding> findings(
+            LocalConfiguration configuration,
+            Map<String, String> environment,
+            boolean ports,
+            UnaryOperator<Finding> weighed) {
         List<Finding> findings = new ArrayList<>(configuration.findings());
-        if (!configuration.isRefused()) {
+        findings.replaceAll(weighed);
+        if (findings.stream().noneMatch(found -> found.severity() == Finding.Severity.REFUSED)) {
             UpgradedPrograms.notice(configuration).ifPresent(findings::add);
             Preflight preflight =
                     new Preflight(UpgradedPrograms.applied(configuration), environment);
-            findings.addAll(preflight.files());
+            preflight.files().stream().map(weighed).forEach(findings::add);
             if (ports) {
                 findings.addAll(preflight.ports());
             }
@@ -51,7 +84,7 @@ public final class NodeChecks {
         if (wrongUser.isPresent() && !configuration.isRefused()) {
             throw new NodeException(wrongUser.get());
         }
-        List<Finding> findings = validate(configuration, environment, true);
+        List<Finding> findings = findings(configuration, environment, true, found -> found);
         refuseOn(findings);
         OpenPorts.restApi(configuration).ifPresent(findings::add);
         return findings;
@@ -95,7 +128,7 @@ public final class NodeChecks {
         if (configuration.isRefused()) {
             return new DoctorReport(Doctor.refused(configuration), redactor);
         }
-        List<Finding> findings = validate(configuration, environment, false);
+        List<Finding> findings = findings(configuration, environment, false, found -> found);
         OpenPorts.restApi(configuration).ifPresent(findings::add);
         OpenPorts.store(configuration).ifPresent(findings::add);
         List<Finding> ports = new Preflight(configuration, environment).ports();
