@@ -81,6 +81,9 @@ public final class Values {
         if (value == null || value instanceof Boolean) {
             return OptionalLong.empty();
         }
+        if (value instanceof Integer || value instanceof Long) {
+            return OptionalLong.of(((Number) value).longValue());
+        }
         String text = value.toString();
         Matcher m = NUMBER.matcher(text);
         if (text.length() > LENGTH_MAX || !m.matches()) {

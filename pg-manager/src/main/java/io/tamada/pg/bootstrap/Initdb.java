@@ -37,7 +37,9 @@ final class Initdb {
             return missing;
         }
         Credentials superuser = instance.settings.superuser;
-        List<String> argv = new ArrayList<>(List.of(instance.binaries.path("initdb"), "-D", "."));
+        // The caller syncs the whole tree. Only the short option is the same in all versions.
+        List<String> argv =
+                new ArrayList<>(List.of(instance.binaries.path("initdb"), "-D", ".", "-N"));
         if (superuser.username() != null) {
             argv.add("--username=" + superuser.username());
         }
