@@ -15,6 +15,11 @@ public interface ProgressListener {
         step(text);
     }
 
+    /// Called when a command has got no response, before its result is reported. The outcome is
+    /// [Outcome#REFUSED] if it has provably not arrived, and otherwise [Outcome#UNKNOWN]. An
+    /// exception ends the operation.
+    default void unanswered(OperationResult result) {}
+
     /// Called about once a second with a description of the current wait, and with an empty text
     /// when the wait ends.
     default void waiting(String text) {}

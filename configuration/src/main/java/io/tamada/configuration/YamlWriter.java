@@ -5,6 +5,7 @@ import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
@@ -38,16 +39,16 @@ public final class YamlWriter {
         LoaderOptions unused = new LoaderOptions();
         return new Yaml(
                         new SafeConstructor(unused),
-                        new Floats(options),
+                        new Scalars(options),
                         options,
                         unused,
                         new Types())
                 .dump(value);
     }
 
-    /// Java prints `1.0E20`, which is a string in YAML 1.1.
-    private static final class Floats extends Representer {
-        Floats(DumperOptions options) {
+    /// Writes scalars as PyYAML does. Java prints `1.0E20`, which is a string in YAML 1.1.
+    private static final class Scalars extends Representer {
+        Scalars(DumperOptions options) {
             super(options);
             representers.put(
                     Double.class,
@@ -57,6 +58,12 @@ public final class YamlWriter {
                                     PythonText.of(number)
                                             .replaceFirst("^(-?\\d)e", "$1.0e")
                                             .replaceFirst("inf|nan", ".$0")));
+        }
+
+        /// The emitter then quotes a text with several lines.
+        @Override
+        protected Node representScalar(Tag tag, String value, DumperOptions.ScalarStyle style) {
+            return super.representScalar(tag, value, DumperOptions.ScalarStyle.PLAIN);
         }
     }
 

@@ -3,7 +3,9 @@ package io.tamada.ctl;
 import io.tamada.client.ClientBuilder;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.MemberTable;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.TimeText;
@@ -15,6 +17,7 @@ import io.tamada.ha.model.ConfigDocument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,7 @@ public final class Ctl implements AutoCloseable {
     private final List<ClusterClient> opened = new ArrayList<>();
     private @Nullable ConfigDocument settings;
     private @Nullable DcsProviders providers;
+    private boolean undelivered;
 
     Ctl(HostEnvironment host, GlobalOptions options) {
         this.host = host;
@@ -52,6 +56,24 @@ public final class Ctl implements AutoCloseable {
 
     public Console console() {
         return host.console();
+    }
+
+    /// Whether standard output, the prompts and the exit code must be those of `patronictl`.
+    public boolean asPatronictl() {
+        return host.asPatronictl();
+    }
+
+    /// Whether anybody sees a [#remark].
+    public boolean showsRemarks() {
+        return !asPatronictl() || console().isTerminal();
+    }
+
+    /// Prints lines that `patronictl` does not have. Under that name they go to standard error, and
+    /// only on a terminal.
+    public void remark(String text) {
+        if (showsRemarks()) {
+            text.lines().forEach(asPatronictl() ? console()::printError : console()::line);
+        }
     }
 
     public Dialogue dialogue() {
@@ -113,16 +135,35 @@ public final class Ctl implements AutoCloseable {
 
     /// Returns a builder for the given Citus group, or the configured one.
     private ClientBuilder client(
-            @Nullable String name, @Nullable Integer group, Supplier<String> prefix) {
+            @Nullable String name, @Nullable Integer group, Consumer<String> steps) {
         ClientBuilder builder =
                 ClusterClient.fromDocument(settings())
                         .scope(clusterName(name))
                         .providers(providers())
                         .inputNames(new OptionNames())
                         .time(host.time(), host.sleeper())
-                        .progress(new ConsoleProgress(console(), prefix))
+                        .progress(new ConsoleProgress(console(), steps, this::unanswered))
                         .deferTls();
         return group == null ? builder : builder.group(group);
+    }
+
+    private Consumer<String> lines(Supplier<String> prefix) {
+        return text -> console().line(prefix.get() + text);
+    }
+
+    /// `patronictl` ends with an error at the first command that gets no response.
+    private void unanswered(OperationResult result) {
+        if (asPatronictl() && !options.strictExit) {
+            throw new CtlError(result.message());
+        }
+        if (result.outcome() == Outcome.REFUSED) {
+            undelivered();
+        }
+    }
+
+    /// Notes that a request has provably not arrived, which no exit code calls a success.
+    public void undelivered() {
+        undelivered = true;
     }
 
     private ClusterClient owned(ClusterClient cluster) {
@@ -135,7 +176,7 @@ public final class Ctl implements AutoCloseable {
     /// @param prefix supplies the start of each progress line
     public ClusterClient connect(
             @Nullable String name, @Nullable Integer group, Supplier<String> prefix) {
-        ClientBuilder builder = client(name, group, prefix);
+        ClientBuilder builder = client(name, group, lines(prefix));
         return (group == null ? builder.allGroups() : builder).open();
     }
 
@@ -149,10 +190,15 @@ public final class Ctl implements AutoCloseable {
         return open(name, group, NO_PREFIX);
     }
 
+    /// Opens all groups, for an operation whose steps are [remarks][#remark].
+    public ClusterClient openWithRemarks(@Nullable String name, Supplier<String> prefix) {
+        return owned(client(name, null, text -> remark(prefix.get() + text)).allGroups().open());
+    }
+
     /// Opens the given Citus group, or the configured one.
     public ClusterClient openGroup(
             @Nullable String name, @Nullable Integer group, Supplier<String> prefix) {
-        return owned(client(name, group, prefix).open());
+        return owned(client(name, group, lines(prefix)).open());
     }
 
     public ClusterClient openGroup(@Nullable String name, @Nullable Integer group) {
@@ -166,7 +212,7 @@ public final class Ctl implements AutoCloseable {
         List<ClusterSnapshot> groups = cluster.survey();
         boolean outage = groups.getFirst().outage().isPresent();
         if (outage && forPeople) {
-            console().line(FROM_AGENTS);
+            remark(FROM_AGENTS);
         } else if (outage) {
             console().printError(FROM_AGENTS);
         }
@@ -202,18 +248,33 @@ public final class Ctl implements AutoCloseable {
                 .print(
                         OutputFormat.PRETTY.render(
                                 table.table(false, false, true), table.header(), true, width()));
-        console().print(table.footer());
+        showFooter(table, table::footer);
+    }
+
+    /// Prints the lines below a member table.
+    ///
+    /// @param whole gives them with alarms and progress; it is not asked if nobody would see those
+    public void showFooter(MemberTable table, Supplier<String> whole) {
+        if (!asPatronictl()) {
+            console().print(whole.get());
+            return;
+        }
+        String plain = Footer.plain(table);
+        console().print(plain);
+        if (showsRemarks()) {
+            List<String> shown = plain.lines().filter(line -> line.startsWith(" ")).toList();
+            whole.get().lines().filter(line -> !shown.contains(line)).forEach(this::remark);
+        }
     }
 
     public int exitCode(Outcome outcome) {
         // Scripts written for Patroni expect 0 whenever a request could be made.
-        return !options.strictExit
-                ? 0
-                : switch (outcome) {
-                    case DONE, ACCEPTED -> 0;
-                    case REFUSED -> 3;
-                    case UNKNOWN -> 4;
-                };
+        int lenient = undelivered ? 1 : 0;
+        return switch (outcome) {
+            case DONE, ACCEPTED -> 0;
+            case REFUSED -> options.strictExit ? 3 : lenient;
+            case UNKNOWN -> options.strictExit ? 4 : lenient;
+        };
     }
 
     @Override
@@ -223,8 +284,6 @@ public final class Ctl implements AutoCloseable {
 
     /// The columns available to a table. Programs, and users of `patronictl`, get it whole.
     public int width() {
-        return console().isTerminal() && !Boolean.getBoolean("tamada.compat")
-                ? console().columns()
-                : Integer.MAX_VALUE;
+        return console().isTerminal() && !asPatronictl() ? console().columns() : Integer.MAX_VALUE;
     }
 }

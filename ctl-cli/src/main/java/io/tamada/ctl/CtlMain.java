@@ -3,6 +3,7 @@ package io.tamada.ctl;
 import io.tamada.client.ClientException;
 import io.tamada.client.Sleeper;
 import io.tamada.configuration.launch.AdjacentBackends;
+import io.tamada.configuration.launch.ProcessName;
 import io.tamada.ctl.command.Commands;
 import io.tamada.ctl.terminal.Console;
 import io.tamada.ctl.terminal.ConsoleWriter;
@@ -47,6 +48,7 @@ public final class CtlMain implements Runnable {
             String[] args) { // A virtual thread that waits for class initialization pins its
         // carrier; two could deadlock.
         System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "8");
+        ProcessName.adopt();
         Console console = new TerminalConsole(System.out, System.err);
         AtomicBoolean finished = new AtomicBoolean();
         Runtime.getRuntime()
@@ -69,7 +71,8 @@ public final class CtlMain implements Runnable {
                         ZoneId.systemDefault(),
                         Sleeper.REAL_TIME,
                         AdjacentBackends.install(),
-                        Path.of("/etc/tamada/node.yml"));
+                        Path.of("/etc/tamada/node.yml"),
+                        Boolean.getBoolean("tamada.compat"));
         int code = run(host, args);
         System.out.flush();
         finished.set(true);
@@ -113,6 +116,8 @@ public final class CtlMain implements Runnable {
         CommandLine line = new CommandLine(root);
         Commands.addTo(line, ctl, args);
         line.setCaseInsensitiveEnumValuesAllowed(true);
+        // An alias or a wrapper gives `-c`, and its caller gives it again. The last one counts.
+        line.setOverwrittenOptionsAllowed(true);
         return line;
     }
 

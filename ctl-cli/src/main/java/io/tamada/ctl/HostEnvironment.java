@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param zone the user's time zone
 /// @param stores the class loader for DCS backends
 /// @param memberFile where the packages expect the configuration of this host's member
+/// @param asPatronictl whether the tool was started by that name
 public record HostEnvironment(
         Console console,
         Map<String, String> environment,
@@ -23,7 +24,8 @@ public record HostEnvironment(
         ZoneId zone,
         Sleeper sleeper,
         ClassLoader stores,
-        Path memberFile) {
+        Path memberFile,
+        boolean asPatronictl) {
 
     /// The value of a variable; null if it is unset or empty, because environment files often
     /// define empty variables.

@@ -39,6 +39,7 @@ public final class Bench implements AutoCloseable {
     private final MemoryProvider.Shelf shelf;
     private final Map<String, FakeMembers> reporting = new HashMap<>();
     private boolean terminal;
+    private boolean asPatronictl;
     private ScriptedConsole console = new ScriptedConsole(false);
     private int pausesLeft = 50;
     private Runnable whileWaiting = () -> {};
@@ -195,7 +196,14 @@ public final class Bench implements AutoCloseable {
                 ZoneOffset.UTC,
                 this::pause,
                 Bench.class.getClassLoader(),
-                home.resolve("etc/node.yml"));
+                home.resolve("etc/node.yml"),
+                asPatronictl);
+    }
+
+    /// From now on the tool is started by Patroni's name.
+    Bench asPatronictl() {
+        asPatronictl = true;
+        return this;
     }
 
     /// From now on somebody looks at the output.

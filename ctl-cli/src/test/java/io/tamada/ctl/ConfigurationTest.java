@@ -290,7 +290,6 @@ class ConfigurationTest {
                     list -f html              | Invalid value for option '--format'
                     flush                     | Missing required parameter
                     dsn -r king               | Invalid value for option '--role'
-                    switchover --candidate a --candidate b | option '--candidate' (<candidate>) should be specified only once
                     """)
     void wrongUsageExitsWith2(String arguments, String problem) {
         Bench.Ran ran = bench.run(arguments.strip());

@@ -250,7 +250,8 @@ class ListCommandTest {
                         host.zone(),
                         host.sleeper(),
                         host.stores(),
-                        host.memberFile());
+                        host.memberFile(),
+                        false);
         assertThat(CtlMain.run(unread, "list", "-W")).isEqualTo(1);
         assertThat(rounds[0]).isZero();
         assertThat(CtlMain.run(unread, "--help")).isZero();

@@ -27,7 +27,8 @@ class ReferenceTest {
             # tamadactl
 
             `tamadactl` monitors and manages clusters of Tamada members, Patroni members or both. It accepts the commands and options
-            of `patronictl`, prompts for the same input in the same order, and prints the same tables.
+            of `patronictl`, prompts for the same input in the same order, and prints the same tables. Started as `patronictl`, from
+            `compat/`, it also has [Patroni's words and exit codes](../migration.md#commands-and-routes).
 
             ## Configuration
 
@@ -57,9 +58,9 @@ class ReferenceTest {
             | Code | Meaning |
             |---|---|
             | 0 | Success. Without `--strict-exit`, also the cases of codes 3 and 4, as in `patronictl`. |
-            | 1 | An error, or a confirmation was declined. |
+            | 1 | An error, a request that has not arrived, or a declined confirmation. |
             | 2 | Invalid usage. |
-            | 3 | With `--strict-exit`: a member or the DCS rejected the request. |
+            | 3 | With `--strict-exit`: a member or the DCS rejected the request, or it has not arrived. |
             | 4 | With `--strict-exit`: the result is unknown. |
 
             ## Output

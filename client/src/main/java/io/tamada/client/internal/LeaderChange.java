@@ -254,14 +254,19 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
 
     private OperationResult writeDirectly(String action, String problem, FailoverRequest request) {
         access.progress().warning(problem);
-        access.progress()
-                .step("Could not %s using Patroni api, falling back to DCS".formatted(action));
+        String fallback = "Could not %s using Patroni api, falling back to DCS".formatted(action);
         return switch (access.dcs()
                 .write(new DcsEntry.Failover(request), Precondition.whatever())) {
             case WriteResult.Applied _ ->
-                    new OperationResult(Outcome.ACCEPTED, "Initialized " + action + " from DCS");
-            case WriteResult.Refused(String reason) -> new OperationResult(Outcome.REFUSED, reason);
-            case WriteResult.Unknown(String why) -> new OperationResult(Outcome.UNKNOWN, why);
+                    new OperationResult(
+                            Outcome.ACCEPTED, fallback + "\nInitialized " + action + " from DCS");
+            case WriteResult.Refused(String reason) -> {
+                var lost = new OperationResult(Outcome.REFUSED, fallback + ": " + reason);
+                access.progress().unanswered(lost);
+                yield lost;
+            }
+            case WriteResult.Unknown(String why) ->
+                    new OperationResult(Outcome.UNKNOWN, fallback + ": " + why);
         };
     }
 
@@ -285,12 +290,11 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
             } else {
                 access.progress()
                         .step(
-                                "Failed: member %s, status code=%d, (%s)"
+                                "Failed: member=%s, status_code=%d, (%s)"
                                         .formatted(member.name(), status, body));
             }
         }
-        access.progress()
-                .step("Could not find any accessible member of cluster " + access.dcs().name());
+        access.progress().warning("no member has cancelled it, so it is removed from the DCS");
         return switch (access.dcs()
                 .write(new DcsEntry.Failover(null), Precondition.at(asked.revision()))) {
             case WriteResult.Applied _ -> new OperationResult(Outcome.DONE, "");

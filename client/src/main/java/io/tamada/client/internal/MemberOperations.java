@@ -234,13 +234,17 @@ public record MemberOperations(ClusterAccess access) {
                         .formatted(name, leader.name(), reply.details()));
     }
 
-    static OperationResult failed(String action, MemberStatus member, RestReply reply) {
-        String details =
-                reply instanceof RestReply.Answered(int status, String body)
-                        ? "status code=%d, (%s)".formatted(status, body)
-                        : "(" + reply.details() + ")";
-        return new OperationResult(
-                reply instanceof RestReply.NoResponse ? Outcome.UNKNOWN : Outcome.REFUSED,
-                "Failed: %s for member %s, %s".formatted(action, member.name(), details));
+    OperationResult failed(String action, MemberStatus member, RestReply reply) {
+        String start = "Failed: %s for member %s, ".formatted(action, member.name());
+        if (reply instanceof RestReply.Answered(int status, String body)) {
+            return new OperationResult(
+                    Outcome.REFUSED, start + "status code=%d, (%s)".formatted(status, body));
+        }
+        OperationResult result =
+                new OperationResult(
+                        reply instanceof RestReply.NoResponse ? Outcome.UNKNOWN : Outcome.REFUSED,
+                        start + "(" + reply.details() + ")");
+        access.progress().unanswered(result);
+        return result;
     }
 }

@@ -117,8 +117,8 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         }
         return new OperationResult(
                 Outcome.UNKNOWN,
-                "%s members didn't recognized %s state after %d seconds"
-                        .formatted(String.join(", ", behind), verb(), ttl));
+                "%s members didn't recognized pause state after %d seconds"
+                        .formatted(String.join(", ", behind), ttl));
     }
 
     private boolean hasNoticed(GroupView now, MemberStatus old) {

@@ -39,7 +39,7 @@ public record Reinitialization(ClusterAccess access) {
         return reply.statusOrZero() == 200
                 ? new OperationResult(
                         Outcome.ACCEPTED, "Success: reinitialize for member " + member.name())
-                : MemberOperations.failed("reinitialize", member, reply);
+                : new MemberOperations(access).failed("reinitialize", member, reply);
     }
 
     /// Reports each request to the progress listener.
@@ -68,8 +68,10 @@ public record Reinitialization(ClusterAccess access) {
         List<MemberStatus> waiting = new ArrayList<>(started);
         Map<MemberStatus, Course> courses = new HashMap<>();
         OperationResult worst = new OperationResult(Outcome.DONE, "Reinitialize is completed");
+        int announced = 0;
         for (int poll = 0; !waiting.isEmpty() && poll < POLLS_MAX; poll++) {
-            if (!access.progress().showsWaiting()) {
+            if (announced != waiting.size()) {
+                announced = waiting.size();
                 access.progress()
                         .step(
                                 "Waiting for reinitialize to complete on: "

@@ -9,7 +9,6 @@ import io.tamada.client.RestartOptions;
 import io.tamada.client.ServerAddress;
 import io.tamada.client.Sleeper;
 import io.tamada.client.SwitchoverRequest;
-import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.HostEnvironment;
 import io.tamada.ctl.sql.SqlClient;
@@ -62,7 +61,7 @@ public final class ChaosRun implements AutoCloseable {
 
     /// Creates the test table and starts the writers.
     public ChaosRun(ClusterClient cluster, SqlClient client, HostEnvironment host) {
-        this.progress = new ConsoleProgress(host.console(), Ctl.NO_PREFIX);
+        this.progress = new ConsoleProgress(host.console(), host.console()::line, _ -> {});
         this.sleeper = host.sleeper();
         this.cluster = cluster;
         this.client = client;

@@ -8,6 +8,7 @@ import io.tamada.client.Outcome;
 import io.tamada.client.StandbySource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
+import io.tamada.ctl.terminal.Prompt;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,15 +20,17 @@ final class ClusterRoleDialogue {
     /// @param source what the cluster is to replicate from; null to promote it
     static Outcome run(
             Ctl ctl, @Nullable String name, @Nullable StandbySource source, boolean force) {
-        ClusterClient cluster = ctl.open(name, null, () -> ctl.nowInSeconds() + " ");
+        ClusterClient cluster = ctl.openWithRemarks(name, () -> ctl.nowInSeconds() + " ");
         Operation<ClusterSnapshot> change =
                 source == null
                         ? cluster.prepare().promoteCluster()
                         : cluster.prepare().demoteCluster(source);
+        if (ctl.asPatronictl()) {
+            ctl.console().line("Current cluster topology");
+        }
         ctl.showMembers(cluster, List.of(change.plan()));
-        String question =
-                "Are you sure you want to %s cluster %s?"
-                        .formatted(source == null ? "promote" : "demote", cluster.scope());
+        String verb = source == null ? "promote" : "demote";
+        String question = Prompt.CLUSTER_ROLE.text(ctl, verb, cluster.scope());
         MemberChoice.confirm(ctl, force, source == null ? "promotion" : "demotion", question);
         OperationResult requested = change.start();
         if (!requested.isSuccess()) {
@@ -37,6 +40,9 @@ final class ClusterRoleDialogue {
         if (result.outcome() == Outcome.UNKNOWN) {
             ctl.console().printError("Warning: " + result.message());
             return Outcome.UNKNOWN;
+        }
+        if (ctl.asPatronictl() && result.isSuccess()) {
+            ctl.console().line(ctl.nowInSeconds() + " cluster is successfully " + verb + "d");
         }
         ctl.showMembers(cluster, List.of(cluster.snapshot()));
         if (!result.isSuccess()) {

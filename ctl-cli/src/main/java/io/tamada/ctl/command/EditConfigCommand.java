@@ -141,7 +141,7 @@ final class EditConfigCommand extends CtlCommand {
             return Outcome.DONE;
         }
         result.findings().stream().filter(found -> !found.isOk()).forEach(this::warn);
-        console().print(ConfigText.restarts(result));
+        ctl.remark(ConfigText.restarts(result));
         if (!force && (STDIN.equals(apply) || STDIN.equals(replace))) {
             console().line("Use --force option to apply changes");
             return Outcome.DONE;
@@ -240,10 +240,19 @@ final class EditConfigCommand extends CtlCommand {
     }
 
     /// A unified diff of the two configurations as YAML.
-    private static List<String> diff(ConfigDocument before, ConfigDocument after) {
+    private List<String> diff(ConfigDocument before, ConfigDocument after) {
         List<String> old = YamlText.of(before.root()).lines().toList();
         List<String> edited = YamlText.of(after.root()).lines().toList();
-        return UnifiedDiffUtils.generateUnifiedDiff(
-                "before", "after", old, DiffUtils.diff(old, edited), CONTEXT_LINES);
+        List<String> lines =
+                UnifiedDiffUtils.generateUnifiedDiff(
+                        ctl.asPatronictl() ? "" : "before",
+                        ctl.asPatronictl() ? "" : "after",
+                        old,
+                        DiffUtils.diff(old, edited),
+                        CONTEXT_LINES);
+        // Like diff(1), leave out the length of a range with one line.
+        return lines.stream()
+                .map(line -> line.startsWith("@@") ? line.replace(",1 ", " ") : line)
+                .toList();
     }
 }

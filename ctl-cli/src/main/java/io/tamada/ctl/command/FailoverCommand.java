@@ -5,6 +5,7 @@ import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
+import io.tamada.ctl.terminal.Prompt;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SyncState;
 import org.jspecify.annotations.Nullable;
@@ -67,11 +68,7 @@ final class FailoverCommand extends CtlCommand {
                         && !sync.includes(name);
         if (asynchronous) {
             MemberChoice.confirm(
-                    ctl,
-                    force,
-                    "failover",
-                    "Are you sure you want to failover to the asynchronous node %s? Acknowledged commits may be lost."
-                            .formatted(to));
+                    ctl, force, "failover", Prompt.ASYNCHRONOUS_CANDIDATE.text(ctl, to));
         }
         MemberName current = view.leaderName();
         MemberChoice.confirm(

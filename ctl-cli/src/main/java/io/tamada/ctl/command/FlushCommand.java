@@ -1,8 +1,10 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.ClusterClient;
+import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
+import io.tamada.ctl.terminal.Prompt;
 import io.tamada.ha.model.MemberStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -84,12 +86,7 @@ final class FlushCommand extends CtlCommand {
                         ? choice.candidates()
                         : choice.named(names, "'" + role.text() + "'");
         MemberChoice.confirm(
-                ctl,
-                force,
-                "flush",
-                "Are you sure you want to flush scheduled restarts of members "
-                        + MemberChoice.names(chosen)
-                        + "?");
+                ctl, force, "flush", Prompt.FLUSH.text(ctl, MemberChoice.names(chosen)));
         Outcome outcome = Outcome.DONE;
         for (MemberStatus member : chosen) {
             if (member.scheduledRestart() == null) {
@@ -102,7 +99,16 @@ final class FlushCommand extends CtlCommand {
     }
 
     private Outcome switchover() {
-        ClusterClient target = ctl.open(addressed().cluster(), group, ctl::timestamp);
-        return report(target.prepare().cancelSwitchover().run());
+        ClusterClient target = ctl.open(addressed().cluster(), group);
+        OperationResult result = target.prepare().cancelSwitchover().run();
+        // Only a member's response has a text.
+        if (result.message().isEmpty()) {
+            console()
+                    .line(
+                            ctl.timestamp()
+                                    + "Could not find any accessible member of cluster "
+                                    + target.scope());
+        }
+        return report(result);
     }
 }

@@ -8,6 +8,7 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.MemberTable;
 import io.tamada.ctl.output.OutputFormat;
+import io.tamada.ctl.output.Table;
 import io.tamada.ha.model.Errors;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -73,11 +74,16 @@ final class ListCommand extends CtlCommand {
     }
 
     private String text(MemberTable table) {
-        return format.render(
-                table.table(false, extended, format.isPretty(), site),
-                table.header(),
-                true,
-                extended ? Integer.MAX_VALUE : ctl.width());
+        Table rows = table.table(false, extended, format.isPretty(), site);
+        return render(
+                ctl, format, rows, table.header(), extended ? Integer.MAX_VALUE : ctl.width());
+    }
+
+    /// `patronictl` does not keep a row with several reasons for a restart on one line.
+    static String render(Ctl ctl, OutputFormat format, Table rows, String header, int width) {
+        return format == OutputFormat.TSV && ctl.asPatronictl()
+                ? OutputFormat.separated(rows, "\t")
+                : format.render(rows, header, true, width);
     }
 
     /// Reads and prints each cluster once. The table does not wait for the members, which the
@@ -103,9 +109,14 @@ final class ListCommand extends CtlCommand {
             try (ClusterClient cluster = ctl.connect(name, group, Ctl.NO_PREFIX)) {
                 List<ClusterSnapshot> groups = ctl.survey(cluster, footer);
                 MemberTable table = MemberTable.of(cluster, groups, ctl.host().zone());
+                if (ctl.asPatronictl() && groups.getFirst().outage().isPresent()) {
+                    // Scripts take every table for the content of the DCS.
+                    ctl.remark(text.apply(table));
+                    Ctl.requireDcs(groups);
+                }
                 ctl.console().print(text.apply(table));
                 if (footer) {
-                    ctl.console().print(footer(ctl, cluster, table));
+                    ctl.showFooter(table, () -> footer(ctl, cluster, table));
                 }
                 Ctl.requireDcs(groups);
             }

@@ -142,7 +142,8 @@ final class QueryCommand extends CtlCommand {
                 yield Outcome.DONE;
             }
             case SqlClient.Result.Failed(String code) -> failed("ERROR, SQLSTATE: " + code);
-            case SqlClient.Result.NoConnection _ -> failed(noConnection());
+            case SqlClient.Result.NotSent(String problem) -> notSent("ERROR, SQLSTATE: " + problem);
+            case SqlClient.Result.NoConnection _ -> notSent(noConnection());
         };
     }
 
@@ -163,8 +164,25 @@ final class QueryCommand extends CtlCommand {
         };
     }
 
+    /// `patronictl` exits with 0 then.
+    private Outcome notSent(String text) {
+        if (!ctl.asPatronictl()) {
+            ctl.undelivered();
+        }
+        return failed(text);
+    }
+
+    /// `patronictl` prints a row without column names, of which JSON and YAML keep nothing.
     private Outcome failed(String text) {
-        console().line(ctl.nowInSeconds() + "\t" + text);
+        List<Object> row = List.of(ctl.nowInSeconds(), text);
+        if (!ctl.asPatronictl() || format.equals("tsv")) {
+            console().line(row.getFirst() + delimiter + text);
+        } else if (format.equals("pretty")) {
+            console().print(rendered(Table.of(List.of("Field 1", "Field 2"), List.of(row))));
+        } else {
+            console().printError(text);
+            console().print(format.equals("json") ? "[{}]\n" : "- {}\n\n");
+        }
         return Outcome.REFUSED;
     }
 

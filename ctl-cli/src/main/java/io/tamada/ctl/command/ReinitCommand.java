@@ -5,6 +5,7 @@ import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
 import io.tamada.client.ReinitRequest;
 import io.tamada.ctl.Ctl;
+import io.tamada.ctl.terminal.Prompt;
 import io.tamada.ha.model.MemberStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -101,9 +102,6 @@ final class ReinitCommand extends CtlCommand {
     }
 
     private boolean mayCancelTask(MemberStatus member) {
-        return ctl.dialogue()
-                .confirm(
-                        "Do you want to cancel it and reinitialize %s anyway?"
-                                .formatted(member.name()));
+        return ctl.dialogue().confirm(Prompt.CANCEL_TASK.text(ctl, member.name()));
     }
 }

@@ -9,7 +9,9 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.MemberTable;
 import io.tamada.ctl.output.OutputFormat;
+import io.tamada.ctl.output.Table;
 import io.tamada.ctl.terminal.Dialogue;
+import io.tamada.ctl.terminal.Prompt;
 import io.tamada.ha.model.MemberName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,29 +60,23 @@ final class RemoveCommand extends CtlCommand {
         Operation<ClusterSnapshot> removal = target.prepare().removeCluster();
         ClusterSnapshot view = removal.plan();
         MemberTable table = MemberTable.of(target, List.of(view), ctl.host().zone());
-        console()
-                .print(
-                        format.render(
-                                table.table(false, false, format.isPretty()),
-                                table.header(),
-                                true,
-                                ctl.width()));
+        Table rows = table.table(false, false, format.isPretty());
+        console().print(ListCommand.render(ctl, format, rows, table.header(), ctl.width()));
+        if (format.isPretty()) {
+            ctl.showFooter(table, table::footer);
+        }
         Dialogue dialogue = ctl.dialogue();
-        if (!dialogue.ask("Type the name of the cluster to remove", null).equals(target.scope())) {
+        if (!dialogue.ask(Prompt.REMOVE_NAME.text(ctl), null).equals(target.scope())) {
             throw new CtlError("Cluster names specified do not match");
         }
         String consent =
-                dialogue.ask(
-                        "All DCS keys of %s will be deleted. Type \"%s\" to continue"
-                                .formatted(target.scope(), CONSENT),
-                        null);
+                dialogue.ask(Prompt.REMOVE_CONSENT.text(ctl, target.scope(), CONSENT), null);
         if (!consent.equals(CONSENT)) {
             throw new CtlError("You did not exactly type \"" + CONSENT + "\"");
         }
         MemberName leader = view.leaderName();
         if (leader != null) {
-            String named =
-                    dialogue.ask("The cluster has a leader. Type its name to continue", null);
+            String named = dialogue.ask(Prompt.REMOVE_LEADER.text(ctl), null);
             if (!named.equals(leader.value())) {
                 throw new CtlError("You did not specify the current leader of the cluster");
             }

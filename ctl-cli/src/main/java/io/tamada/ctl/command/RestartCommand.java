@@ -11,6 +11,7 @@ import io.tamada.client.RollingRestartOptions;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.TimeText;
+import io.tamada.ctl.terminal.Prompt;
 import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
@@ -128,18 +129,20 @@ final class RestartCommand extends CtlCommand {
             when =
                     ctl.dialogue()
                             .ask(
-                                    "When should the restart happen (for example %s)"
-                                            .formatted(
-                                                    TimeText.example(
-                                                            ctl.host().time().wall(),
-                                                            ctl.host().zone())),
+                                    Prompt.RESTART_TIME.text(
+                                            ctl,
+                                            TimeText.example(
+                                                    ctl.host().time().wall(), ctl.host().zone())),
                                     "now");
         }
         OffsetDateTime at = TimeText.schedule(when == null ? "" : when, ctl.host().zone());
         chosen = narrowed(chosen, at == null);
         if (chosen.isEmpty()) {
-            console().line("No member has a pending restart");
-            return Outcome.DONE;
+            ctl.remark("No member has a pending restart");
+            // A script that answers the prompts of patronictl waits for them.
+            if (!ctl.asPatronictl()) {
+                return Outcome.DONE;
+            }
         }
         MemberChoice.confirm(ctl, force, "restart", question(chosen, at));
         RestartRequest request = RestartRequest.of(new RestartOptions(pending, olderThan(), at));
@@ -203,18 +206,15 @@ final class RestartCommand extends CtlCommand {
         if (at == null) {
             return "Are you sure you want to restart members " + names + "?";
         }
-        String note = pending ? " (pending restarts are checked at that time)" : "";
-        return "Are you sure you want to schedule restart of members %s at %s%s?"
-                .formatted(names, Timestamps.iso(at), note);
+        String time = Timestamps.iso(at);
+        return (pending ? Prompt.RESTART_LATER_IF_PENDING : Prompt.RESTART_LATER)
+                .text(ctl, names, time, time.replace('T', ' '));
     }
 
     private @Nullable String olderThan() {
         String answer =
                 version == null && !force
-                        ? ctl.dialogue()
-                                .ask(
-                                        "Restart if the PostgreSQL version is older than (for example 17.2)",
-                                        "")
+                        ? ctl.dialogue().ask(Prompt.RESTART_VERSION.text(ctl), "")
                         : version;
         return answer == null || answer.isEmpty() ? null : answer;
     }

@@ -45,6 +45,7 @@ final class ResumeCommand extends CtlCommand {
     /// Scripts written for `patronictl` expect no question.
     private void confirm() {
         if (console().isTerminal()
+                && !ctl.asPatronictl()
                 && !force
                 && !new Dialogue(console()).confirm("Resume, and risk two primaries?")) {
             throw new CtlError.Aborted();

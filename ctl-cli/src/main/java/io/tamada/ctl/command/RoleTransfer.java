@@ -59,21 +59,22 @@ record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapsh
         return answer.isEmpty() ? null : answer;
     }
 
+    /// The first line of a message is that of `patronictl`, and the others explain it.
     Outcome report(OperationResult result) {
+        String[] message = result.message().split("\n", 2);
+        String title = action.substring(0, 1).toUpperCase(Locale.ROOT) + action.substring(1);
+        String start =
+                switch (result.outcome()) {
+                    case DONE, ACCEPTED -> ctl.timestamp();
+                    case REFUSED -> title + " failed, details: ";
+                    case UNKNOWN -> title + " result unknown, details: ";
+                };
+        ctl.console().line(start + message[0]);
+        if (message.length > 1) {
+            ctl.remark(message[1]);
+        }
         if (result.isSuccess()) {
-            ctl.console().line(ctl.now() + " " + result.message());
             ctl.showMembers(cluster, List.of(cluster.snapshot()));
-        } else {
-            String title = action.substring(0, 1).toUpperCase(Locale.ROOT) + action.substring(1);
-            ctl.console()
-                    .line(
-                            "%s %s, details: %s"
-                                    .formatted(
-                                            title,
-                                            result.outcome() == Outcome.REFUSED
-                                                    ? "failed"
-                                                    : "result unknown",
-                                            result.message()));
         }
         return result.outcome();
     }

@@ -10,6 +10,7 @@ import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.terminal.Colors;
+import io.tamada.ctl.terminal.Prompt;
 import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.MemberName;
 import java.time.Duration;
@@ -118,15 +119,15 @@ final class SwitchoverCommand extends CtlCommand {
         OffsetDateTime at = scheduledTime();
         Operation<?> switchover =
                 operations.switchover(transfer.view(), new SwitchoverRequest(to, at, gap));
+        String name = transfer.cluster().scope();
         MemberChoice.confirm(
                 ctl,
                 force,
                 "switchover",
-                "Are you sure you want to %sswitchover cluster %s, demoting current leader %s?"
-                        .formatted(
-                                at == null ? "" : "schedule at " + Timestamps.iso(at) + " the ",
-                                transfer.cluster().scope(),
-                                current));
+                at == null
+                        ? "Are you sure you want to switchover cluster %s, demoting current leader %s?"
+                                .formatted(name, current)
+                        : Prompt.SWITCHOVER_LATER.text(ctl, name, Timestamps.iso(at), current));
         return transfer.report(switchover.run());
     }
 
@@ -167,11 +168,11 @@ final class SwitchoverCommand extends CtlCommand {
                             ? ""
                             : ctl.dialogue()
                                     .ask(
-                                            "When should the switchover happen (for example %s)"
-                                                    .formatted(
-                                                            TimeText.example(
-                                                                    ctl.host().time().wall(),
-                                                                    ctl.host().zone())),
+                                            Prompt.SWITCHOVER_TIME.text(
+                                                    ctl,
+                                                    TimeText.example(
+                                                            ctl.host().time().wall(),
+                                                            ctl.host().zone())),
                                             "now");
         }
         return TimeText.schedule(when, ctl.host().zone());

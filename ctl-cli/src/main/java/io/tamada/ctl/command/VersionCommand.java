@@ -46,10 +46,9 @@ final class VersionCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        // The launcher sets the property when the tool is called as patronictl.
         console()
                 .line(
-                        Boolean.getBoolean("tamada.compat")
+                        ctl.asPatronictl()
                                 ? "patronictl version " + COMPATIBLE
                                 : "tamadactl version " + own());
         if (cluster == null) {
@@ -68,11 +67,11 @@ final class VersionCommand extends CtlCommand {
         return Outcome.DONE;
     }
 
-    private static String versions(ClusterClient target, MemberStatus member) {
+    private String versions(ClusterClient target, MemberStatus member) {
         try {
             MemberVersions found = target.versions(member);
             return found.tamada()
-                            .filter(_ -> !Boolean.getBoolean("tamada.compat"))
+                            .filter(_ -> !ctl.asPatronictl())
                             .map(version -> "Tamada " + version)
                             .orElse("Patroni " + found.patroni())
                     + found.postgres().map(version -> " PostgreSQL " + version).orElse("");

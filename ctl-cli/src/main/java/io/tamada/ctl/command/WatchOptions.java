@@ -45,12 +45,11 @@ final class WatchOptions {
 
     private @Nullable Duration period() {
         Double given = seconds;
-        if (given == null) {
+        if (given == null || given == 0) {
             return repeat ? DEFAULT_PERIOD : null;
         }
         if (!(given > 0) || given > Duration.ofDays(1).toSeconds()) {
-            throw new CtlError(
-                    "--watch must be greater than 0 and at most 86400 seconds, not " + given);
+            throw new CtlError("--watch must be between 0 and 86400 seconds, not " + given);
         }
         return Duration.ofMillis(Math.max(1, Math.round(given * 1000)));
     }

@@ -19,14 +19,23 @@ public final class Footer {
 
     private Footer() {}
 
+    /// The footer of `patronictl`: maintenance mode and a scheduled switchover.
+    public static String plain(MemberTable table) {
+        return of(table, _ -> List.of());
+    }
+
     /// The footer from the DCS alone, with the alarms that the members have published there.
     static String of(MemberTable table) {
-        return of(table, view -> alarms(view.members()));
+        return of(table, view -> afterProgress(view, alarms(view.members())));
     }
 
     /// The footer with the verdict of each group that exists, which asks its members.
     public static String withHealth(MemberTable table, ClusterClient cluster) {
-        return of(table, view -> view.exists() ? health(cluster.health(view)) : List.of());
+        return of(
+                table,
+                view ->
+                        afterProgress(
+                                view, view.exists() ? health(cluster.health(view)) : List.of()));
     }
 
     /// The state and the failover outlook, on one line.
@@ -65,7 +74,7 @@ public final class Footer {
         for (ClusterSnapshot view : table.groups()) {
             List<String> lines = lines(view);
             lines.addAll(last.apply(view));
-            if (!lines.isEmpty() && table.citus() && table.groups().size() > 1) {
+            if (!lines.isEmpty() && table.citus() && table.group() == null) {
                 out.append("Citus group: ").append(view.group()).append('\n');
             }
             lines.forEach(l -> out.append(' ').append(l).append('\n'));
@@ -88,11 +97,17 @@ public final class Footer {
                 lines.add(aligned("to:") + " " + to);
             }
         }
+        return lines;
+    }
+
+    private static List<String> afterProgress(ClusterSnapshot view, List<String> last) {
+        List<String> lines = new ArrayList<>();
         for (MemberStatus m : view.members()) {
             if (m.progress() != null) {
                 lines.add(m.name() + ", " + m.state() + ": " + m.progress());
             }
         }
+        lines.addAll(last);
 
         return lines;
     }

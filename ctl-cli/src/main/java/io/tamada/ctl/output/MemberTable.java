@@ -222,7 +222,7 @@ public record MemberTable(
             if (lsn == null || lsn.isZero()) {
                 return "";
             }
-            return Math.round(Math.max(0, leader.minus(lsn)) / (double) MEGABYTE);
+            return (long) Math.rint(Math.max(0, leader.minus(lsn)) / (double) MEGABYTE);
         }
     }
 

@@ -31,6 +31,9 @@ public record SqlClient(
         /// @param code the SQLSTATE, or the error message if there is none
         record Failed(String code) implements Result {}
 
+        /// The connection or the login has failed, so the statement was not sent.
+        record NotSent(String problem) implements Result {}
+
         /// The member does not exist or does not have the requested role.
         record NoConnection() implements Result {}
     }
@@ -47,7 +50,7 @@ public record SqlClient(
                 throw new ClientException(
                         "No PostgreSQL driver is installed: add the jar 'postgresql' to the class path");
             }
-            return new Result.Failed(Errors.text(e).replace('\n', ' '));
+            return new Result.NotSent(Errors.text(e).replace('\n', ' '));
         }
     }
 

@@ -1,17 +1,25 @@
 package io.tamada.ctl.terminal;
 
+import io.tamada.client.OperationResult;
 import io.tamada.client.ProgressListener;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /// Shows the progress of an operation on the console.
 ///
-/// @param prefix supplies the start of each step's line
-public record ConsoleProgress(Console console, Supplier<String> prefix)
+/// @param steps prints a step
+/// @param lost is given the commands that have got no response
+public record ConsoleProgress(
+        Console console, Consumer<String> steps, Consumer<OperationResult> lost)
         implements ProgressListener {
 
     @Override
     public void step(String text) {
-        console.line(prefix.get() + text);
+        steps.accept(text);
+    }
+
+    @Override
+    public void unanswered(OperationResult result) {
+        lost.accept(result);
     }
 
     @Override

@@ -28,7 +28,7 @@ public record LeavingRules(DecisionContext d, @Nullable ClusterView view) {
                     : d.said(new Decision.Exit(Rule.LEAVE_RUNNING, 0));
         }
         // The next primary must not wait for this member to reconnect.
-        RequestState.releasesSyncDuty(d, true);
+        RequestState.releasesSyncDuty(d, d.seen.settings().replication().isSynchronous());
         if (d.seen.task() instanceof TaskView.Running(PostgresTask task, _, boolean cancelled)) {
             return task instanceof PostgresTask.Stop stop
                     ? stopping(stop)
