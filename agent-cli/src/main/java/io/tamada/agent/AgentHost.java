@@ -16,7 +16,7 @@ final class AgentHost implements NodeHost, AutoCloseable {
     private final PrintStream err;
     private final SystemdNotifier systemd;
     private volatile @Nullable AgentLog log;
-    private volatile boolean handlesSignals;
+    private volatile boolean started;
 
     AgentHost(PrintStream err, Map<String, String> environment) {
         this.err = err;
@@ -39,15 +39,15 @@ final class AgentHost implements NodeHost, AutoCloseable {
         }
     }
 
-    /// Reports readiness. Any earlier, a SIGHUP would terminate the process.
-    void signalsAreHandled() {
-        handlesSignals = true;
+    /// Reports readiness. Any earlier, a reload could not report its result.
+    void started() {
+        started = true;
         ready();
     }
 
     @Override
     public void ready() {
-        if (handlesSignals) {
+        if (started) {
             systemd.ready();
         }
     }

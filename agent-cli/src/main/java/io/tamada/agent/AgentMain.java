@@ -7,6 +7,7 @@ import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.configuration.launch.AdjacentBackends;
+import io.tamada.configuration.launch.ProcessName;
 import io.tamada.configuration.launch.SystemdJournal;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.Errors;
@@ -21,6 +22,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 
 /// The entry point of the `tamada` command.
@@ -43,14 +47,27 @@ public final class AgentMain {
     private final PrintStream out;
     private final PrintStream err;
     private final Map<String, String> environment;
+    private final BiPredicate<Consumer<String>, Runnable> signals;
 
+    /// Creates a program that leaves the signals of this JVM alone.
     AgentMain(PrintStream out, PrintStream err, Map<String, String> environment) {
+        this(out, err, environment, (_, _) -> true);
+    }
+
+    /// @param signals installs handlers like [Signals#handle]
+    private AgentMain(
+            PrintStream out,
+            PrintStream err,
+            Map<String, String> environment,
+            BiPredicate<Consumer<String>, Runnable> signals) {
+        this.signals = signals;
         this.out = out;
         this.err = err;
         this.environment = Map.copyOf(environment);
     }
 
     public static void main(String[] arguments) {
+        ProcessName.adopt();
         // By default Java starts programs through a helper, which an update of Java replaces with
         // one that rejects this JVM.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
@@ -65,7 +82,9 @@ public final class AgentMain {
         }
         System.setOut(new PrintStream(System.out, true, StandardCharsets.UTF_8));
         System.setErr(new PrintStream(System.err, true, StandardCharsets.UTF_8));
-        int code = new AgentMain(System.out, System.err, System.getenv()).run(List.of(arguments));
+        int code =
+                new AgentMain(System.out, System.err, System.getenv(), Signals::handle)
+                        .run(List.of(arguments));
         System.out.flush();
         System.err.flush();
         System.exit(code);
@@ -159,6 +178,13 @@ public final class AgentMain {
 
     private int start(Options options) {
         Path file = options.file();
+        ReloadResult result = ReloadResult.of(environment);
+        // Each signal has a thread of its own, which waits here until the node exists.
+        CompletableFuture<TamadaNode> started = new CompletableFuture<>();
+        boolean handled =
+                signals.test(
+                        signal -> stop(started.join(), signal),
+                        () -> result.write(reload(started.join())));
         try (AgentHost host = new AgentHost(err, environment)) {
             TamadaNode node =
                     (file == null ? TamadaNode.builder() : TamadaNode.fromConfig(file))
@@ -166,14 +192,14 @@ public final class AgentMain {
                             .providers(providers())
                             .host(host)
                             .start();
-            ReloadResult result = ReloadResult.of(environment);
             result.write(true);
-            if (!Signals.handle(signal -> stop(node, signal), () -> result.write(reload(node)))) {
+            if (!handled) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "Signal handling is not available in this JVM; SIGTERM terminates the agent without a graceful shutdown");
             }
-            host.signalsAreHandled();
+            host.started();
+            started.complete(node);
             int code = node.awaitTermination();
             return !host.finishLog() && code == OK ? LOG_INCOMPLETE : code;
         } catch (NodeException e) {

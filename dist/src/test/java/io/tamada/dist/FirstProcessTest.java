@@ -38,10 +38,11 @@ class FirstProcessTest {
                     "--fork",
                     "--mount-proc");
 
-    /// Leaves children of children behind, which process 1 inherits.
+    /// Leaves children of children behind, which process 1 inherits. Like the agent, it handles HUP
+    /// although it was started with that signal ignored.
     private static final String PROGRAM =
             """
-            #!/bin/sh
+            #!/usr/bin/env -S --default-signal=HUP /bin/sh
             trap 'echo told to reload' HUP
             trap 'echo told to stop; exit 7' TERM
             for i in 1 2 3; do ( (sleep 0.1) & ) ; done
