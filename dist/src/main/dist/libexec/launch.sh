@@ -2,10 +2,11 @@
 
 . "$tamada_home/libexec/find-java.sh"
 . "$tamada_home/libexec/class-path.sh"
-cache='' backend='' class_path="$tamada_home/lib/*"
-# The file to which the JVM writes a class cache when it exits. Passed in the environment when a launcher calls itself.
-tamada_cache_output=${tamada_cache_output:-}
-# Set by the programs in compat/, which report a Patroni version.
+cache='' backend='' class_path="$tamada_home/lib/*" own_options=''
+# The file to which the JVM writes a class cache when it exits. With a step, `record` or `create`, two runs share that work. Both
+# are passed in the environment when a launcher calls itself.
+tamada_cache_output=${tamada_cache_output:-} tamada_cache_step=${tamada_cache_step:-}
+# Set by the programs in compat/, which behave like Patroni's.
 compat=${tamada_compat:-}
 unset tamada_compat
 for jar in "$tamada_home"/lib/tamada-ha-core-*.jar; do
@@ -62,20 +63,31 @@ launch() {
     [ -n "${MALLOC_ARENA_MAX:-}" ] || { export MALLOC_ARENA_MAX=1 && own_limit=true; }
     case ${TAMADA_JAVA_OPTS:-} in *AOT*) cache= ;; esac
     [ -z "$tamada_cache_output" ] && fits "$cache" || cache=
+    output=$tamada_cache_output
+    [ "$tamada_cache_step" != record ] || output=
     # Diagnostic options, which later JVMs may not know. The intervals keep two idle JVM threads from waking several times a second.
     diagnostic=
     [ "$major" -gt 25 ] || diagnostic="-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOTRecordTraining -XX:-AOTReplayTraining
         -XX:AsyncDeflationInterval=10000 -XX:ServiceThreadCleanupInterval=10000"
-    # shellcheck disable=SC2086 # TAMADA_JAVA_OPTS and `diagnostic` are lists
+    # shellcheck disable=SC2086 # TAMADA_JAVA_OPTS, `diagnostic` and `own_options` are lists
     become "$java_home/bin/java" \
         -XX:+UseSerialGC "-Xmx$heap" -Xms8m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25 -XX:TieredStopAtLevel=1 \
         -Xss256k -XX:ReservedCodeCacheSize=24m -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError \
         -XX:TrimNativeHeapInterval=60000 -XX:NewRatio=5 $diagnostic \
         -Djdk.virtualThreadScheduler.parallelism=8 \
         --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-        -Xlog:disable -Xlog:all=warning,trimnative=off:stderr ${cache:+"-XX:AOTCache=$cache"} ${tamada_cache_output:+"-XX:AOTCacheOutput=$tamada_cache_output"} \
-        "-Dtamada.home=$tamada_home" ${given_locale:+"-Dtamada.lc_all=$given_locale"} ${compat:+-Dtamada.compat=true} ${own_limit:+-Dtamada.own_arena_limit=true} \
-        ${TAMADA_JAVA_OPTS:-} -cp "$class_path" "$main" "$@"
+        -Xlog:disable -Xlog:all=warning,trimnative=off:stderr ${cache:+"-XX:AOTCache=$cache"} ${output:+"-XX:AOTCacheOutput=$output"} \
+        ${tamada_cache_step:+"-XX:AOTMode=$tamada_cache_step" "-XX:AOTConfiguration=$tamada_cache_output.recorded"} \
+        "-Dtamada.home=$tamada_home" "-Dtamada.name=${0##*/}" ${given_locale:+"-Dtamada.lc_all=$given_locale"} ${compat:+-Dtamada.compat=true} ${own_limit:+-Dtamada.own_arena_limit=true} \
+        $own_options ${TAMADA_JAVA_OPTS:-} -cp "$class_path" "$main" "$@"
+}
+
+# launch_tool ARGUMENT...: launches tamadactl, which mostly ends before a collection or a compilation would pay off. A cache of
+# another JVM is ignored without a message, because scripts read the output.
+launch_tool() {
+    own_options='-Xms32m -Xmn24m -XX:CompileThresholdScaling=10 -Djdk.reflect.useNativeAccessorOnly=true'
+    [ -z "$cache" ] || own_options="$own_options -Xlog:aot=off,cds=off:stderr"
+    launch io.tamada.ctl.CtlMain 80m "$@"
 }
 
 # become COMMAND...: replaces this process with the command. As PID 1, in a container without an init, it runs the command as a

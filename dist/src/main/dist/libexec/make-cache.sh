@@ -1,5 +1,6 @@
 #!/bin/sh
-# Creates the class caches of the agent and tamadactl in lib/, from the lists of classes that the packages with a Java runtime include.
+# make-cache.sh [BACKEND...]: creates the class caches of the agent and tamadactl in lib/, by default for the backend of this
+# host's member, or for all. It needs the lists of classes that the packages with a Java runtime include.
 # It starts no agent. A cache gets its name only when it is complete and on disk, and a JVM has loaded it.
 set -eu
 self=$(readlink -f "$0")
@@ -8,27 +9,43 @@ tamada_home=${self%/libexec/*}
 . "$tamada_home/libexec/launch.sh"
 # The lists are valid only for the runtime with which they were recorded.
 [ ! -d "$tamada_home/runtime" ] || unset JAVA_HOME
+if [ $# = 0 ]; then
+    configured_backend configuration_text /etc/tamada/node.yml
+    if [ -n "$backend" ]; then set -- "$backend"; else set -- raft etcd consul zookeeper kubernetes; fi
+fi
+for each in "$@"; do
+    case $each in
+        raft | etcd | consul | zookeeper | kubernetes) ;;
+        *) echo "${0##*/}: unknown backend $each; use raft, etcd, consul, zookeeper or kubernetes" >&2 && exit 2 ;;
+    esac
+done
 cd "$tamada_home/lib"
 new=tamada-$release.aot.making
 trap 'rm -f "$new"' EXIT
 
-# make_cache FILE LIST MAIN_CLASS OPTION: for `class_path`.
+# make_cache PROGRAM BACKEND LIST COMMAND...: the command launches the program.
 make_cache() {
-    if ! output=$(TAMADA_JAVA_OPTS="-Xshare:dump -Xmx512m -Xss1m $4 -XX:SharedClassListFile=$2
-        -XX:SharedArchiveFile=$new" && launch "$3" 64m --help 2>&1); then
-        echo "$output" | tail -n 5 >&2
+    libraries_of "$1" "$2"
+    shipped_cache "$1" "$2"
+    made=$cache cache='' list=$3
+    shift 3
+    if ! said=$(TAMADA_JAVA_OPTS="-Xshare:dump -Xmx512m -Xss1m -XX:+AOTClassLinking -XX:SharedClassListFile=$list
+        -XX:SharedArchiveFile=$new" && "$@" --help 2>&1); then
+        echo "$said" | tail -n 5 >&2
         exit 1
     fi
-    (TAMADA_JAVA_OPTS="-XX:AOTMode=on -XX:AOTCache=$new" && launch "$3" 64m --help >/dev/null)
+    # A JVM whose initial heap is too small for the objects in a cache does not start at all.
+    (TAMADA_JAVA_OPTS="-XX:AOTMode=on -XX:AOTCache=$new" && "$@" --help >/dev/null)
     chmod 644 "$new"
     sync "$new"
-    mv -f "$new" "$1"
+    mv -f "$new" "$made"
 }
 
-# Linked classes save an agent little more, and a JVM whose initial heap is too small for them does not start at all.
-agent_class_path raft
-make_cache "tamada-$release.aot" classes.lst io.tamada.agent.AgentMain -XX:-AOTClassLinking
-agent_class_path etcd
-make_cache "tamada-$release-etcd.aot" classes.lst io.tamada.agent.AgentMain -XX:-AOTClassLinking
-class_path="$tamada_home/lib/*"
-make_cache "tamadactl-$release.aot" ctl-classes.lst io.tamada.ctl.CtlMain -XX:+AOTClassLinking
+for each in "$@"; do
+    if [ "$(df -Pk . | awk 'END { print $4 }')" -lt 1048576 ]; then
+        echo "${0##*/}: less than 1 GiB is free in $PWD, so no further class cache is created" >&2
+        exit 1
+    fi
+    make_cache tamada "$each" classes.lst launch io.tamada.agent.AgentMain 64m
+    make_cache tamadactl "$each" ctl-classes.lst launch_tool
+done

@@ -1,19 +1,32 @@
 # Sourced by bin/tamada and bin/tamadactl, which have set `self` and `tamada_home`. POSIX shell.
 
-# start_cache ARGUMENT...: sets `cache` to the class cache of tamadactl, which halves its startup time. If there is none, the
-# first `list` creates it by running the same command again in the background, without output. A cache is valid for one Tamada
-# release and Java version. It is stored in lib/, or in the user's cache directory if lib/ is not writable. Until then the
-# package's cache is used, which has the classes for the embedded DCS and etcd.
+# start_cache ARGUMENT...: finds a class cache of tamadactl for `backend`, which halves its startup time, and sets `cache` to it. If
+# the package has none, the first `list` creates one in lib/, or in the user's cache directory if lib/ is not writable. Such a cache
+# is valid for one Tamada release and Java version.
 start_cache() {
-    [ -z "$tamada_cache_output" ] && find_java java || return 0
-    folder=$tamada_home/lib
-    [ -w "$folder" ] || folder=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/tamada
-    cache=$folder/tamadactl-$release-java-$java_version.aot
-    ! fits "$cache" || return 0
+    cache=$tamada_cache_output
     case ${TAMADA_JAVA_OPTS:-} in *AOT*) return 0 ;; esac
-    ! lists_once "$@" || leave_cache "$@"
-    # Another JVM would reject it with an error message.
-    [ "$java_home" != "$tamada_home/runtime" ] || cache=$tamada_home/lib/tamadactl-$release.aot
+    [ -z "$cache" ] && find_java java || return 0
+    name=tamadactl-$release${backend:+-$backend}-java-$java_version.aot
+    folder=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/tamada
+    shipped_cache tamadactl "$backend"
+    for cache in "$tamada_home/lib/$name" "$folder/$name" "$cache"; do
+        ! fits "$cache" || return 0
+    done
+    [ ! -w "$tamada_home/lib" ] || folder=$tamada_home/lib
+    cache=$folder/$name
+    ! lists_once "$@" || is_short_of_memory || leave_cache "$@"
+    cache=
+}
+
+# is_short_of_memory: whether this container has a limit below 2 GiB. PostgreSQL may need all of it.
+is_short_of_memory() {
+    for file in /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes; do
+        if [ -r "$file" ] && read -r limit <"$file" && [ "$limit" != max ]; then
+            [ "$limit" -ge 2147483648 ] || return 0
+        fi
+    done
+    return 1
 }
 
 # lists_once ARGUMENT...: whether the command is `list` without a watch option. No other command may run twice, and "list" can
@@ -36,6 +49,7 @@ lists_once() {
     done
 }
 
+# leave_cache ARGUMENT...: repeats the command in the background, without output. Only one JVM runs at a time, to limit the memory.
 leave_cache() {
     making=$cache.making
     # An attempt that is older than ten minutes was abandoned.
@@ -43,7 +57,10 @@ leave_cache() {
     mkdir -p "$folder" 2>/dev/null && mkdir "$making" 2>/dev/null || return 0
     (
         trap '' HUP INT
-        tamada_cache_output=$making/new nice "$self" "$@" && mv "$making/new" "$cache"
+        waited=0
+        while kill -0 $$ && [ $((waited += 1)) -lt 120 ]; do sleep 0.5; done
+        export tamada_cache_output="$making/new"
+        tamada_cache_step=record nice "$self" "$@" && tamada_cache_step=create nice "$self" "$@" && mv "$making/new" "$cache"
         rm -rf "$making"
     ) </dev/null >/dev/null 2>&1 &
 }

@@ -163,6 +163,7 @@ class LauncherTest {
                                             Stream.of(
                                                     "env",
                                                     "JAVA_HOME=" + folder.resolve("runtime"),
+                                                    "HOME=" + folder,
                                                     "sh",
                                                     "-c",
                                                     "\"$@\" 3>&1 | cat",
@@ -175,22 +176,85 @@ class LauncherTest {
         return Files.readAllLines(folder.resolve("calls"));
     }
 
+    /// Each JVM takes about 100 MB.
     @Test
-    void theFirstListIsRepeatedToLeaveACache() throws Exception {
+    void theFirstListIsRepeatedToLeaveACacheWithOneJvmAtATime() throws Exception {
+        Path java = folder.resolve("runtime/bin/java");
+        Files.writeString(
+                java,
+                """
+                #!/bin/sh
+                echo "$@" >>'%1$s/calls'
+                mkdir '%1$s/runs' && sleep 0.2 && rmdir '%1$s/runs' || echo overlap >>'%1$s/calls'
+                """
+                        .formatted(folder));
+
         assertThat(startsOf("-c", "ctl.yml", "list", "demo", "-e"))
-                .hasSize(2)
                 .allMatch(line -> line.endsWith("CtlMain -c ctl.yml list demo -e"))
-                .anyMatch(line -> line.contains("-XX:AOTCacheOutput="));
+                .satisfiesExactly(
+                        own -> assertThat(own).doesNotContain("AOTMode"),
+                        next -> assertThat(next).contains("=record").doesNotContain("CacheOutput"),
+                        last -> assertThat(last).contains("=create", "-XX:AOTCacheOutput="));
     }
 
     @Test
-    void theFirstListUsesTheCacheOfThePackage() throws Exception {
-        Path cache = library("tamadactl-2.0.aot", LATER);
-        assertThat(startsOf("list"))
-                .filteredOn(line -> !line.contains("-XX:AOTCacheOutput="))
+    void itIsNotWithTheCacheOfThePackage() throws Exception {
+        shipBackends();
+        Files.writeString(folder.resolve("ctl.yml"), "etcd3: {}");
+        Path cache = library("tamadactl-2.0-etcd.aot", LATER);
+
+        assertThat(startsOf("-c", folder + "/ctl.yml", "list"))
                 .singleElement()
                 .asString()
                 .contains("-XX:AOTCache=" + cache);
+    }
+
+    @Test
+    void itIsNotInAContainerWithLittleMemory() throws Exception {
+        try (BadInputProgram program = new BadInputProgram(folder)) {
+            assumeTrue(
+                    apart(program, "mount -t tmpfs none /sys/fs/cgroup").code() == 0,
+                    "this machine gives users no file systems of their own");
+            End end =
+                    apart(
+                            program,
+                            ("mount -t tmpfs none /sys/fs/cgroup; echo 524288000 >/sys/fs/cgroup/memory.max;"
+                                            + " JAVA_HOME='%1$s/runtime' sh '%1$s/bin/tamadactl' list 3>&1 | cat")
+                                    .formatted(folder));
+
+            assertThat(end.code()).as(end.said()).isZero();
+            assertThat(Files.readAllLines(folder.resolve("calls"))).hasSize(1);
+        }
+    }
+
+    /// `FILE` has a section for Consul, and `OLD` also the DCS URL of an old `patronictl`.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    -c FILE dsn                  | for-consul.jar
+                    -k --config-file=FILE dsn    | for-consul.jar
+                    -c nowhere -c FILE dsn       | for-consul.jar
+                    -c nowhere -d etcd3://a dsn  | for-etcd.jar
+                    -c FILE -d etcd3://a dsn     | *
+                    -c FILE -d consul:2379 dsn   | *
+                    -c FILE -detcd3://a dsn      | *
+                    -c FILE configure            | *
+                    -c OLD dsn                   | *
+                    -c                           | *
+                    """)
+    void theToolLoadsOnlyItsBackend(String arguments, String last) throws Exception {
+        shipBackends();
+        Path file = Files.writeString(folder.resolve("ctl.yml"), "consul: {}");
+        Path old = Files.writeString(folder.resolve("old.yml"), "consul: {}\ndcs_api: a:2379");
+        String[] words =
+                arguments
+                        .replace("FILE", file.toString())
+                        .replace("OLD", old.toString())
+                        .split(" ");
+
+        assertThat(startsOf(words)).singleElement().asString().contains("/lib/" + last + " io.");
     }
 
     /// What changes something would be done twice; what goes on would do so unseen.
