@@ -160,7 +160,7 @@ final class ClusterSnapshot {
     }
 
     /// Without positions and times.
-    private static List<String> history(JsonTree history) {
+    static List<String> history(JsonTree history) {
         return history.items().stream()
                 .map(JsonTree::items)
                 .map(line ->
@@ -174,7 +174,7 @@ final class ClusterSnapshot {
                 .toList();
     }
 
-    private static Object stable(@Nullable Object value) {
+    static Object stable(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
             Map<String, Object> result = new TreeMap<>();
             map.forEach((key, item) ->
