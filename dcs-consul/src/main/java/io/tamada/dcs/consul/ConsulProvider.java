@@ -66,13 +66,14 @@ public final class ConsulProvider implements DcsProvider {
             TimeSource time) {
         ConsulSettings settings = ConsulSettings.of(section);
         ConsulAgent agent = new ConsulAgent(settings);
-        ConsulSettings.Service service = settings.service();
         ServiceRegistration registration =
-                member == null || service == null
+                member == null
                         ? null
                         : new ServiceRegistration(
                                 agent,
-                                new ServiceEntry.Template(scope, member.value(), service, ttl),
+                                new ServiceEntry.Template(
+                                        scope, member.value(), settings.service(), ttl),
+                                settings.token(),
                                 time);
         String name = scope + "-" + (member == null ? "tool" : member.value());
         return new ConsulStore(paths, settings, agent, name, registration, time);

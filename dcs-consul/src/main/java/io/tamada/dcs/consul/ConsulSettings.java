@@ -15,7 +15,6 @@ import org.kiwiproject.consul.option.ConsistencyMode;
 ///
 /// @param address scheme, host and port
 /// @param tls null without TLS
-/// @param service null if no service is registered
 record ConsulSettings(
         URI address,
         @Nullable String token,
@@ -23,7 +22,7 @@ record ConsulSettings(
         Consistency consistency,
         List<String> checks,
         @Nullable PemTls tls,
-        @Nullable Service service) {
+        Service service) {
 
     static final String HOST = "127.0.0.1";
     static final int PORT = 8500;
@@ -45,7 +44,10 @@ record ConsulSettings(
     }
 
     /// The service registration settings.
-    record Service(List<String> tags, String interval, @Nullable String tlsServerName) {
+    ///
+    /// @param enabled whether members register a service
+    record Service(
+            boolean enabled, List<String> tags, String interval, @Nullable String tlsServerName) {
         Service {
             tags = List.copyOf(tags);
         }
@@ -77,7 +79,7 @@ record ConsulSettings(
                     address.getScheme().equals("https")
                             ? section.tls(section.flagOf(SectionSettings.VERIFY))
                             : null,
-                    section.flagOf(SectionSettings.REGISTER_SERVICE) ? service() : null);
+                    service());
         }
 
         private URI address() {
@@ -120,13 +122,15 @@ record ConsulSettings(
         }
 
         private Service service() {
+            boolean enabled = section.flagOf(SectionSettings.REGISTER_SERVICE);
             String interval = section.textOf(SectionSettings.SERVICE_CHECK_INTERVAL);
-            if (!interval.matches("([0-9]+(\\.[0-9]+)?(ms|s|m|h))+")) {
+            if (enabled && !interval.matches("([0-9]+(\\.[0-9]+)?(ms|s|m|h))+")) {
                 throw section.wrong(
                         "service_check_interval",
                         "'" + interval + "' is not a duration with a unit, such as 5s or 1m");
             }
             return new Service(
+                    enabled,
                     section.list("service_tags"),
                     interval,
                     section.text("service_check_tls_server_name"));

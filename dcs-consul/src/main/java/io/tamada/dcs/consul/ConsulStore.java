@@ -45,14 +45,14 @@ final class ConsulStore implements KeyValueStore {
     private final ConsulAgent agent;
     private final ConsulSessions sessions;
     private final ConsulWatch watch;
-    private final ConsistencyMode readMode;
     private final @Nullable ServiceRegistration service;
     private final ServerVersion version = new ServerVersion("Consul", "1.5", 5, this::versions);
     private final AccessDenial denial = new AccessDenial();
+    private volatile ConsistencyMode readMode;
     private volatile boolean closed;
 
     /// @param sessionName the display name of this client's sessions
-    /// @param service null if no service is registered
+    /// @param service null for a tool
     ConsulStore(
             KeyPaths paths,
             ConsulSettings settings,
@@ -73,6 +73,10 @@ final class ConsulStore implements KeyValueStore {
         ConsulSettings changed = ConsulSettings.of(section);
         agent.moveTo(changed.address());
         agent.use(changed.token());
+        readMode = changed.consistency().mode();
+        if (service != null) {
+            service.reload(changed.service(), changed.token());
+        }
     }
 
     @Override

@@ -26,14 +26,16 @@ final class SectionSettings {
                             "register_service",
                             Kind.FLAG,
                             "Whether to register each member as a Consul service named after the scope, with its role as a tag.")
-                    .or("false");
+                    .or("false")
+                    .asReloadable();
 
     static final StoreSetting SERVICE_CHECK_INTERVAL =
             StoreSetting.of(
                             "service_check_interval",
                             Kind.TEXT,
                             "Interval at which Consul checks the member's health through the REST API, such as 5s or 1m.")
-                    .or("5s");
+                    .or("5s")
+                    .asReloadable();
 
     static final List<StoreSetting> DESCRIBED =
             List.of(
@@ -79,21 +81,24 @@ final class SectionSettings {
                                     "consistency",
                                     List.of("default", "consistent", "stale"),
                                     "Consistency mode for reads. The value stale is treated as consistent, because the leader lease depends on what is read.")
-                            .or("consistent"),
+                            .or("consistent")
+                            .asReloadable(),
                     StoreSetting.of(
                             "checks",
                             Kind.LIST,
                             "Consul node health checks, such as serfHealth, that invalidate the session as soon as they fail. With checks, a partitioned leader learns that it lost the lease up to ttl later than the other members, which risks split-brain. None by default."),
                     REGISTER_SERVICE,
                     StoreSetting.of(
-                            "service_tags",
-                            Kind.LIST,
-                            "Additional tags for the registered service."),
+                                    "service_tags",
+                                    Kind.LIST,
+                                    "Additional tags for the registered service.")
+                            .asReloadable(),
                     SERVICE_CHECK_INTERVAL,
                     StoreSetting.of(
-                            "service_check_tls_server_name",
-                            Kind.TEXT,
-                            "Server name that the REST API certificate must match in these health checks."));
+                                    "service_check_tls_server_name",
+                                    Kind.TEXT,
+                                    "Server name that the REST API certificate must match in these health checks.")
+                            .asReloadable());
 
     private SectionSettings() {}
 }

@@ -36,13 +36,19 @@ record ServiceEntry(String address, int port, List<String> tags, String checkUrl
             return scope + "/" + member;
         }
 
+        Template with(ConsulSettings.Service changed) {
+            return new Template(scope, member, changed, ttl);
+        }
+
         /// Builds the registration from the member's published status. Returns null if the member
         /// must not be registered.
         @Nullable ServiceEntry of(String json) {
             try {
                 Map<String, @Nullable Object> status = Json.parseObject(json);
                 String role = String.valueOf(status.get("role"));
-                if (!"running".equals(status.get("state")) || !ROLES.contains(role)) {
+                if (!settings.enabled()
+                        || !"running".equals(status.get("state"))
+                        || !ROLES.contains(role)) {
                     return null;
                 }
                 UrlHost server = UrlHost.of(new URI(String.valueOf(status.get("conn_url"))));

@@ -18,6 +18,8 @@ import org.kiwiproject.consul.model.health.Service;
 
 /// Keeps the Consul service in sync with the member's published status. It runs in the background,
 /// because an idle member writes its key only once, and Consul may lose or remove the service.
+///
+/// While `register_service` is off, a service is left alone unless this process has managed it.
 final class ServiceRegistration implements AutoCloseable {
 
     private static final AlarmCode CODE = AlarmCode.critical("consul_service_differs");
@@ -26,25 +28,50 @@ final class ServiceRegistration implements AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
+    /// Everything whose change needs a new registration.
+    ///
+    /// @param token the Consul agent keeps using the token that a service was registered with
+    private record Wanted(
+            ServiceEntry entry, ServiceEntry.Template template, @Nullable String token) {
+        @Override
+        public String toString() {
+            return entry.toString();
+        }
+    }
+
     private final ConsulAgent agent;
-    private final ServiceEntry.Template template;
     private final TimeSource time;
     private final String key;
+    private final String id;
+    private final Duration checkInterval;
     private final Reconciler service;
     private final Semaphore wakeUps = new Semaphore(0);
-    private volatile @Nullable ServiceEntry wanted;
+    private ServiceEntry.Template template;
+    private @Nullable String token;
+
+    /// The value of the member key; null if there is none.
+    private @Nullable String status;
+
+    private volatile @Nullable Wanted wanted;
     private volatile boolean closed;
     private @Nullable Thread working;
 
     /// What Consul last accepted from this process. Its tags are not read back, because other tools
     /// may override them. Used only by the background thread.
-    private @Nullable ServiceEntry accepted;
+    private @Nullable Wanted accepted;
 
-    ServiceRegistration(ConsulAgent agent, ServiceEntry.Template template, TimeSource time) {
+    ServiceRegistration(
+            ConsulAgent agent,
+            ServiceEntry.Template template,
+            @Nullable String token,
+            TimeSource time) {
         this.agent = agent;
         this.template = template;
+        this.token = token;
         this.time = time;
         this.key = KeyPaths.MEMBERS + template.member();
+        this.id = template.id();
+        this.checkInterval = template.ttl();
         this.service =
                 new Reconciler(
                         time,
@@ -55,16 +82,39 @@ final class ServiceRegistration implements AutoCloseable {
 
     /// Records a write of a key. The value is null for a deletion.
     synchronized void written(String which, @Nullable String value) {
-        if (!which.equals(key)) {
-            return;
+        if (which.equals(key)) {
+            status = value;
+            update();
         }
-        ServiceEntry before = wanted;
-        wanted = value == null ? null : template.of(value);
-        if (working == null) {
+    }
+
+    synchronized void reload(ConsulSettings.Service settings, @Nullable String changedToken) {
+        template = template.with(settings);
+        token = changedToken;
+        // Before the first status, the service of the previous process may still be right.
+        if (status != null) {
+            update();
+        }
+    }
+
+    private synchronized void update() {
+        Wanted before = wanted;
+        ServiceEntry entry = status == null ? null : template.of(status);
+        wanted = entry == null ? null : new Wanted(entry, template, token);
+        if (working == null && template.settings().enabled()) {
             working = Thread.ofVirtual().name("consul-service").start(this::work);
         } else if (!Objects.equals(before, wanted)) {
             wakeUps.release();
         }
+    }
+
+    /// Returns true if the background thread must end, because `register_service` is off.
+    private synchronized boolean stopIfDisabled() {
+        if (template.settings().enabled()) {
+            return false;
+        }
+        working = null;
+        return true;
     }
 
     /// Checks the service now, because Consul may have removed it while the member was
@@ -82,14 +132,17 @@ final class ServiceRegistration implements AutoCloseable {
             boolean last;
             do {
                 last = closed;
-                ServiceEntry entry = wanted;
+                Wanted goal = wanted;
                 boolean inPlace =
                         service.reconcile(
-                                "the Consul service " + template.id(),
-                                () -> difference(entry),
-                                () -> order(entry));
+                                "the Consul service " + id,
+                                () -> difference(goal),
+                                () -> order(goal));
+                if (inPlace && goal == null && stopIfDisabled()) {
+                    return;
+                }
                 if (!last) {
-                    Duration pause = inPlace ? template.ttl() : RETRY_INTERVAL;
+                    Duration pause = inPlace ? checkInterval : RETRY_INTERVAL;
                     boolean _ = wakeUps.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
                     wakeUps.drainPermits();
                 }
@@ -99,13 +152,14 @@ final class ServiceRegistration implements AutoCloseable {
         }
     }
 
-    private @Nullable String difference(@Nullable ServiceEntry entry)
+    private @Nullable String difference(@Nullable Wanted goal)
             throws IOException, InterruptedException {
-        boolean inPlace = Objects.equals(entry, accepted) && isListed(entry);
+        ServiceEntry entry = goal == null ? null : goal.entry();
+        boolean inPlace = Objects.equals(goal, accepted) && isListed(entry);
         return inPlace
                 ? null
                 : "the Consul service "
-                        + template.id()
+                        + id
                         + (entry == null
                                 ? " is still registered"
                                 : " is not registered with the tags " + entry.tags());
@@ -118,7 +172,7 @@ final class ServiceRegistration implements AutoCloseable {
                 || services == null) {
             throw new IOException(error(answer));
         }
-        Service found = services.get(template.id());
+        Service found = services.get(id);
         return entry == null
                 ? found == null
                 : found != null
@@ -126,20 +180,20 @@ final class ServiceRegistration implements AutoCloseable {
                         && found.getPort() == entry.port();
     }
 
-    private @Nullable String order(@Nullable ServiceEntry entry) throws InterruptedException {
+    private @Nullable String order(@Nullable Wanted goal) throws InterruptedException {
         Deadline by = Deadline.after(time, REQUEST_MAX);
-        if (entry == null) {
+        if (goal == null) {
             // The list shows whether it is gone; for an unknown service Consul returns an error.
             accepted = null;
-            return error(agent.deregister(template.id(), by));
+            return error(agent.deregister(id, by));
         }
         String error =
                 error(
                         agent.register(
-                                template.registration(entry),
-                                template.settings().tlsServerName(),
+                                goal.template().registration(goal.entry()),
+                                goal.template().settings().tlsServerName(),
                                 by));
-        accepted = error == null ? entry : null;
+        accepted = error == null ? goal : null;
         return error;
     }
 

@@ -245,6 +245,37 @@ class ConsulAccessTest {
         Eventually.await("nothing is registered", () -> services(server).equals("{}"));
     }
 
+    @Test
+    void aReloadRegistersRetagsAndDeregistersTheService() throws Exception {
+        ConsulServer server =
+                closing(ConsulServer.single(folder("server"), "", false)).start().serving();
+        ConsulStore store = store(with(server, Map.of()));
+        publish(store, works(store), "running", "replica");
+
+        for (List<String> tags : List.of(List.of("blue", "green"), List.of("red"))) {
+            for (String tag : tags) {
+                store.reload(
+                        ConfigDocument.of(
+                                with(
+                                        server,
+                                        Map.of(
+                                                "register_service",
+                                                true,
+                                                "service_tags",
+                                                List.of(tag)))));
+                Eventually.await(
+                        "the catalog has the tag " + tag,
+                        () -> catalog(server).contains("[\"" + tag + "\",\"replica\"]"));
+            }
+            store.reload(Stores.section(server.port()));
+            Eventually.await("the service is deregistered", () -> catalog(server).equals("[]"));
+        }
+    }
+
+    private static String catalog(ConsulServer server) throws Exception {
+        return server.get("/v1/catalog/service/demo").replaceAll("\\s", "");
+    }
+
     private static void publish(ConsulStore store, Session session, String state, String role)
             throws Exception {
         String json =

@@ -36,7 +36,7 @@ class ConsulAgentTest {
 
     @Test
     void aServiceCheckNamesItsTlsServer() throws Exception {
-        ConsulSettings.Service settings = new ConsulSettings.Service(List.of(), "5s", null);
+        ConsulSettings.Service settings = new ConsulSettings.Service(true, List.of(), "5s", null);
         ServiceEntry.Template template =
                 new ServiceEntry.Template("demo", "a", settings, Duration.ofSeconds(30));
         ServiceEntry entry = new ServiceEntry("h", 5432, List.of(), "https://h/primary");

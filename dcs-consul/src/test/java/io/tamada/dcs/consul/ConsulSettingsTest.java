@@ -72,7 +72,7 @@ class ConsulSettingsTest {
                 new ServiceEntry.Template(
                         "demo",
                         "a",
-                        new ConsulSettings.Service(List.of(), "5s", null),
+                        new ConsulSettings.Service(true, List.of(), "5s", null),
                         Duration.ofSeconds(30));
         String running =
                 "{\"state\":\"running\",\"role\":\"standby_leader\",\"conn_url\":\"postgres://h/p\",\"api_url\":\"https://h:8008/patroni\"}";

@@ -6,6 +6,7 @@ import io.tamada.testkit.Eventually;
 import io.tamada.testkit.ManualTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,11 +44,11 @@ class ServiceRegistrationTest {
                 new ServiceEntry.Template(
                         "demo",
                         "a",
-                        new ConsulSettings.Service(List.of(), "5s", null),
+                        new ConsulSettings.Service(true, List.of(), "5s", null),
                         Duration.ofMillis(100));
         try (AgentDouble agent = new AgentDouble(this::answer);
                 ConsulAgent http = agent.client();
-                ServiceRegistration service = new ServiceRegistration(http, template, time)) {
+                ServiceRegistration service = new ServiceRegistration(http, template, null, time)) {
             refuses = true;
             service.written("members/a", RUNNING);
             await(
@@ -64,6 +65,48 @@ class ServiceRegistrationTest {
             service.written("members/a", null);
             await("it is deregistered", () -> !registered);
         }
+    }
+
+    /// The Consul agent would go on with the previous token, which is about to be revoked.
+    @Test
+    void aNewTokenRegistersTheServiceAgain() throws Exception {
+        ConsulSettings.Service settings = new ConsulSettings.Service(true, List.of(), "5s", null);
+        ServiceEntry.Template template =
+                new ServiceEntry.Template("demo", "a", settings, Duration.ofHours(1));
+        AtomicInteger registrations = new AtomicInteger();
+        try (AgentDouble agent =
+                        new AgentDouble(path -> {
+                            if (path.equals("/v1/agent/service/register")) {
+                                registrations.incrementAndGet();
+                            }
+                            return answer(path);
+                        });
+                ConsulAgent http = agent.client();
+                ServiceRegistration service =
+                        new ServiceRegistration(http, template, "old", time)) {
+            service.written("members/a", RUNNING);
+            await("it is registered", () -> registrations.get() == 1);
+
+            service.reload(settings, "new");
+
+            await("it is registered again", () -> registrations.get() == 2);
+        }
+    }
+
+    @Test
+    void aServiceThatWasNeverManagedIsLeftAlone() throws Exception {
+        ConsulSettings.Service off = new ConsulSettings.Service(false, List.of(), "5s", null);
+        ServiceEntry.Template template =
+                new ServiceEntry.Template("demo", "a", off, Duration.ofHours(1));
+        registered = true;
+        try (AgentDouble agent = new AgentDouble(this::answer);
+                ConsulAgent http = agent.client();
+                ServiceRegistration service = new ServiceRegistration(http, template, null, time)) {
+            service.written("members/a", RUNNING);
+            service.reload(off, "new");
+            service.written("members/a", null);
+        }
+        assertThat(registered).isTrue();
     }
 
     private void await(String what, BooleanSupplier condition) {
