@@ -4,6 +4,7 @@
 -- * Every change locks the node table until the commit.
 -- * After an address change, the workers' metadata is out of sync for some seconds.
 -- * Rows are added and removed only while all other primaries are in sync and reachable.
+-- * A secondary's row is not changed while citus.metadata_sync_mode is nontransactional.
 CREATE TYPE pg_catalog.noderole AS ENUM ('primary', 'secondary', 'unavailable');
 
 CREATE SCHEMA citus;
@@ -17,6 +18,17 @@ CREATE TABLE citus.nodes (
     UNIQUE (nodename, nodeport)
 );
 CREATE UNIQUE INDEX one_primary ON citus.nodes (groupid) WHERE noderole = 'primary';
+
+CREATE FUNCTION citus.check_sync_mode()
+RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    IF coalesce(NEW.noderole, OLD.noderole) = 'secondary' AND current_setting('citus.metadata_sync_mode', true) = 'nontransactional' THEN
+        RAISE EXCEPTION 'this operation cannot be completed in nontransactional metadata sync mode';
+    END IF;
+    RETURN NULL;
+END $$;
+CREATE TRIGGER sync_mode AFTER INSERT OR UPDATE OF nodename, nodeport OR DELETE ON citus.nodes FOR EACH ROW EXECUTE FUNCTION citus.check_sync_mode();
+
 CREATE VIEW citus.pg_dist_node AS
     SELECT nodeid, groupid, nodename, nodeport, noderole, true AS isactive, noderole = 'primary' AS hasmetadata,
            noderole = 'primary' AND synced_from <= clock_timestamp() AS metadatasynced

@@ -133,6 +133,10 @@ final class Coordinator implements AutoCloseable {
             followEvents();
             changing.addAll(handovers.keySet());
             compare(Group.coordinator(own, status.member()), changing);
+            // Clients wait for a handover, and its next event would wait for the new connection.
+            if (handovers.isEmpty()) {
+                groups.probe(readDeadline());
+            }
         } catch (SQLException | IllegalArgumentException e) {
             differences.failed(Group.COORDINATOR, Errors.text(e));
             differences.observed(Set.of(Group.COORDINATOR));
@@ -140,8 +144,9 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    /// Planned stops take turns. Citus locks the table for each change until it commits, so a
-    /// second group would pause its queries only to wait. Its primary keeps serving instead.
+    /// A planned stop waits for the handovers of all other groups, and its primary keeps serving
+    /// meanwhile. Citus locks the table for each change until it commits, so the group would pause
+    /// its queries only to wait, and after the cooldown Citus would terminate the other handover.
     private void followEvents() throws InterruptedException {
         List<Message> arrived = new ArrayList<>();
         inbox.drainTo(arrived);
@@ -172,8 +177,7 @@ final class Coordinator implements AutoCloseable {
     }
 
     private boolean isTurnTaken(int group) {
-        return handovers.entrySet().stream()
-                .anyMatch(other -> other.getKey() != group && other.getValue().isPlanned());
+        return handovers.keySet().stream().anyMatch(other -> other != group);
     }
 
     /// Returns null, and ends the sender's wait, unless the sender is its group's current leader.

@@ -25,12 +25,20 @@ final class Groups implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Groups.class.getName());
 
+    /// The DCS cannot list groups. This many unused numbers may lie between two of them.
+    private static final int GAP_MAX = 10;
+
     private final IntFunction<DistributedConfigStore> stores;
     private final Runnable leaderChanged;
     private final Map<Integer, Watched> watched = new TreeMap<>();
 
     /// The groups whose last read failed.
     private final Set<Integer> unreachable = new HashSet<>();
+
+    /// The worker groups that the last reads found.
+    private final Set<Integer> existing = new HashSet<>();
+
+    private int lastProbed;
 
     private record Watched(DistributedConfigStore store, Subscription hints) {
         void close() {
@@ -89,6 +97,7 @@ final class Groups implements AutoCloseable {
     Map<Integer, ClusterView> refreshAll(Set<Integer> known, Deadline by)
             throws InterruptedException {
         NavigableSet<Integer> numbers = new TreeSet<>(known);
+        numbers.addAll(existing);
         numbers.add(Group.COORDINATOR + 1);
         Map<Integer, ClusterView> found = new TreeMap<>();
         for (Integer number = numbers.higher(Group.COORDINATOR);
@@ -107,7 +116,36 @@ final class Groups implements AutoCloseable {
             }
         }
         unreachable.retainAll(numbers);
+        existing.clear();
+        existing.addAll(found.keySet());
         return found;
+    }
+
+    /// Looks for a group after a gap, whose own event may have been lost. Each call tries one
+    /// number, because a DCS client and a watch for each would cost too much.
+    void probe(Deadline by) throws InterruptedException {
+        NavigableSet<Integer> unused = numbersAfter(Group.COORDINATOR);
+        existing.forEach(number -> unused.addAll(numbersAfter(number)));
+        unused.removeAll(watched.keySet());
+        Integer next = unused.higher(lastProbed);
+        lastProbed = next == null ? Group.COORDINATOR : next;
+        if (next == null) {
+            return;
+        }
+        try (DistributedConfigStore store = stores.apply(next)) {
+            if (store.read(by) instanceof ReadResult.Seen(ClusterView view) && exists(view)) {
+                existing.add(next);
+                leaderChanged.run();
+            }
+        }
+    }
+
+    private static NavigableSet<Integer> numbersAfter(int group) {
+        NavigableSet<Integer> numbers = new TreeSet<>();
+        for (int gap = 0; gap <= GAP_MAX; gap++) {
+            numbers.add(group + gap + 1);
+        }
+        return numbers;
     }
 
     @Override

@@ -32,7 +32,6 @@ final class Handover implements AutoCloseable {
     private final Thread thread;
 
     private @Nullable Step next;
-    private boolean planned;
     private boolean ended;
 
     /// Starts with the first step.
@@ -62,14 +61,8 @@ final class Handover implements AutoCloseable {
             next.done().countDown();
         }
         next = step;
-        planned |= step.event().kind() == GroupEvent.Kind.BEFORE_DEMOTE;
         notifyAll();
         return true;
-    }
-
-    /// Whether the former primary announced its stop.
-    synchronized boolean isPlanned() {
-        return planned;
     }
 
     synchronized boolean hasEnded() {

@@ -30,6 +30,11 @@ final class NodeMetadata implements AutoCloseable {
             "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN"
                     + " ('idle_in_transaction_session_timeout', 'idle_session_timeout', 'transaction_timeout')";
 
+    /// Citus has this parameter since 11.3. The value NULL restores the configured mode.
+    private static final String SYNC_MODE =
+            "SELECT set_config('citus.metadata_sync_mode', CASE WHEN ? THEN 'transactional' END, false)"
+                    + " WHERE current_setting('citus.metadata_sync_mode', true) IS NOT NULL";
+
     /// Opens a new connection for each call.
     interface Source {
         NodeMetadata open() throws SQLException;
@@ -93,6 +98,12 @@ final class NodeMetadata implements AutoCloseable {
     /// @param cooldown how long transactions on a node may continue when its address changes
     void apply(int number, List<NodeChange> changes, Duration cooldown) throws SQLException {
         for (NodeChange change : changes) {
+            // In the nontransactional mode Citus changes no standby's row. Only a new primary needs
+            // that mode, to receive metadata that is too large for one transaction.
+            Sql.run(
+                    connection,
+                    SYNC_MODE,
+                    !(change instanceof NodeChange.Add add && add.primary()));
             switch (change) {
                 case NodeChange.Add(int group, NodeAddress address, boolean primary) ->
                         Sql.run(

@@ -15,15 +15,19 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /// Citus's table of nodes behind as much of JDBC as is used for it. As with Citus, servers are
-/// added and removed only while the primaries of all groups are reached.
+/// added and removed only while the primaries of all groups are reached, and a standby's row is
+/// changed only in the transactional mode of metadata synchronization.
 final class CitusDatabaseInMemory implements Citus.Databases {
 
     private final Set<NodeAddress> lost;
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final Map<Integer, CountDownLatch> queries = new ConcurrentHashMap<>();
     private volatile NodeTable table;
+    private volatile boolean largeMetadata;
 
     CitusDatabaseInMemory(NodeTable table, Set<NodeAddress> lost) {
         this.table = table;
@@ -48,8 +52,14 @@ final class CitusDatabaseInMemory implements Citus.Databases {
         table = new NodeTable(table.rows(), synced);
     }
 
+    /// Configures the nontransactional mode, and makes the addition of a primary fail without it.
+    void holdLargeMetadata() {
+        largeMetadata = true;
+    }
+
     @Override
     public Connection open(String database) {
+        AtomicBoolean transactional = new AtomicBoolean(!largeMetadata);
         return as(
                 Connection.class,
                 (_, method, given) ->
@@ -61,38 +71,44 @@ final class CitusDatabaseInMemory implements Citus.Databases {
                                                     asked.getName().equals("executeQuery")
                                                             ? rows()
                                                             : null);
-                            case "prepareStatement" -> statement((String) given[0]);
+                            case "prepareStatement" -> statement((String) given[0], transactional);
                             case "commit" -> calls.add("commit");
                             default -> null;
                         });
     }
 
-    private PreparedStatement statement(String sql) {
+    private PreparedStatement statement(String sql, AtomicBoolean transactional) {
         List<Object> values = new ArrayList<>();
         return as(
                 PreparedStatement.class,
                 (_, method, given) ->
                         switch (method.getName()) {
                             case "setObject" -> values.add(given[1]);
-                            case "execute" -> execute(sql, values);
+                            case "execute" -> execute(sql, values, transactional);
                             default -> null;
                         });
     }
 
-    private boolean execute(String sql, List<Object> values)
+    private boolean execute(String sql, List<Object> values, AtomicBoolean transactional)
             throws SQLException, InterruptedException {
-        if (sql.contains("citus_update_node")) {
+        if (sql.contains("citus.metadata_sync_mode")) {
+            transactional.set((boolean) values.getFirst() || !largeMetadata);
+        } else if (sql.contains("citus_update_node")) {
             calls.add("update " + values.get(1));
             queries.getOrDefault((int) values.get(0), new CountDownLatch(0)).await();
-            change(new NodeChange.Move((int) values.get(0), address(values, 1)));
+            change(
+                    new NodeChange.Move((int) values.get(0), address(values, 1)),
+                    transactional.get());
         } else if (sql.contains("citus_add_node")) {
             reachPrimaries();
             boolean primary = values.get(3).equals("primary");
-            change(new NodeChange.Add((int) values.get(2), address(values, 0), primary));
+            change(
+                    new NodeChange.Add((int) values.get(2), address(values, 0), primary),
+                    transactional.get());
         } else if (sql.contains("citus_remove_node")) {
             calls.add("remove " + values.get(0));
             reachPrimaries();
-            change(new NodeChange.Remove(address(values, 0)));
+            change(new NodeChange.Remove(address(values, 0)), transactional.get());
         }
         return true;
     }
@@ -101,8 +117,26 @@ final class CitusDatabaseInMemory implements Citus.Databases {
         return new NodeAddress((String) values.get(at), (int) values.get(at + 1));
     }
 
-    private synchronized void change(NodeChange change) {
+    private synchronized void change(NodeChange change, boolean transactional) throws SQLException {
+        boolean primary =
+                switch (change) {
+                    case NodeChange.Add add -> add.primary();
+                    case NodeChange.Move move -> isPrimary(row -> row.node() == move.node());
+                    case NodeChange.Remove remove ->
+                            isPrimary(row -> row.address().equals(remove.address()));
+                };
+        if (!primary && !transactional) {
+            throw new SQLException(
+                    "this operation cannot be completed in nontransactional metadata sync mode");
+        }
+        if (primary && change instanceof NodeChange.Add && largeMetadata && transactional) {
+            throw new SQLException("invalid memory alloc request size");
+        }
         table = new NodeTable(NodeTableTest.changed(table, change).rows(), table.synced());
+    }
+
+    private boolean isPrimary(Predicate<NodeTable.Row> which) {
+        return table.rows().stream().filter(which).anyMatch(NodeTable.Row::primary);
     }
 
     private void reachPrimaries() throws SQLException {

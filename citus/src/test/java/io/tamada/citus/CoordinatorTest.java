@@ -221,6 +221,84 @@ class CoordinatorTest {
         }
     }
 
+    /// Citus would terminate the failover's transaction to get its lock on the table.
+    @Test
+    void aPlannedStopWaitsForTheFailoverOfAnotherGroup() throws Exception {
+        CitusDatabaseInMemory database =
+                database(row(1, 0, "c1", true), row(2, 1, "a1", true), row(3, 2, "b1", true));
+        try (HaAgent c1 = member(0, "c1");
+                HaAgent a1 = member(1, "a1");
+                HaAgent b1 = member(2, "b1");
+                Coordinator coordinator = coordinator(c1, database)) {
+            awaitPrimaries(c1, a1, b1);
+            coordinator.hear(event(GroupEvent.Kind.BEFORE_PROMOTE, 1, "a1"));
+            FutureTask<List<String>> stop =
+                    new FutureTask<>(() -> {
+                        coordinator.hear(event(GroupEvent.Kind.BEFORE_DEMOTE, 2, "b1"));
+                        return List.copyOf(database.calls());
+                    });
+            Thread.ofVirtual().start(stop);
+            Eventually.holdsFor("the stop waits", Duration.ofMillis(500), () -> !stop.isDone());
+            coordinator.hear(event(GroupEvent.Kind.AFTER_PROMOTE, 1, "a1"));
+
+            assertThat(stop.get()).containsExactly("commit", "update b1-demoted");
+        }
+    }
+
+    @Test
+    void rowsAreMaintainedInTheNontransactionalMode() {
+        // The new primary of group 1 has a standby's row, which is removed before it is added.
+        CitusDatabaseInMemory database =
+                database(row(1, 0, "c1", true), row(2, 0, "c2", false), row(3, 1, "a1", false));
+        database.holdLargeMetadata();
+        try (HaAgent c2 = member(0, "c2");
+                HaAgent _ = member(1, "a1");
+                Coordinator _ = coordinator(c2, database)) {
+            awaitRow(database, row(1, 0, "c2", true));
+            Eventually.await(
+                    "only the two primaries are left",
+                    () ->
+                            database.table().rows().stream()
+                                    .map(Row::primary)
+                                    .toList()
+                                    .equals(List.of(true, true)));
+        }
+    }
+
+    @Test
+    void aGroupAfterAGapIsRegisteredWithoutAnEvent() {
+        CitusDatabaseInMemory database = database(row(1, 0, "c1", true));
+        try (HaAgent c1 = member(0, "c1");
+                HaAgent b1 = member(2, "b1")) {
+            awaitPrimaries(c1, b1);
+            try (Coordinator _ = coordinator(c1, database)) {
+                Eventually.await("group 2 has a row", () -> database.table().groups().contains(2));
+            }
+        }
+    }
+
+    @Test
+    void gapsOfUpToTenNumbersAreSearched() throws InterruptedException {
+        for (int group : List.of(11, 22, 34)) {
+            try (DistributedConfigStore own = store(group, "a1", StoreNetwork.PERFECT)) {
+                var _ =
+                        own.write(
+                                new DcsEntry.Initialize(null),
+                                Precondition.whatever(),
+                                Deadline.after(time, TTL));
+            }
+        }
+        try (Groups groups =
+                new Groups(group -> store(group, "c1", StoreNetwork.PERFECT), () -> {})) {
+            for (int cycle = 0; cycle < 40; cycle++) {
+                var _ = groups.refreshAll(Set.of(), Deadline.after(time, TTL));
+                groups.probe(Deadline.after(time, TTL));
+            }
+            assertThat(groups.refreshAll(Set.of(), Deadline.after(time, TTL)))
+                    .containsOnlyKeys(11, 22);
+        }
+    }
+
     @Test
     void noRowIsRemovedWhileCitusSynchronizesItsMetadata() {
         CitusDatabaseInMemory database = database(row(1, 0, "c1", true), row(2, 0, "c2", false));

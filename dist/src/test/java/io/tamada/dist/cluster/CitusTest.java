@@ -83,6 +83,7 @@ class CitusTest {
         int row = node(workers.awaitPrimary()).id();
         Member first = workers.awaitPrimary();
         Member second = other(workers, first);
+        sql("ALTER DATABASE shop SET citus.metadata_sync_mode = nontransactional");
 
         // Whoever asks where to write waits for the end of the switchover, and is never sent away.
         AtomicBoolean over = new AtomicBoolean();
