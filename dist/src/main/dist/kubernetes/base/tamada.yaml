@@ -21,7 +21,7 @@ rules:
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, list, watch, patch]
-  # Kubernetes deletes Endpoints that have no Service of the same name, so each gets a Service once.
+  # The headless Service demo-config, which helps to keep Kubernetes from deleting the Endpoints of that name.
   - apiGroups: ['']
     resources: [services]
     verbs: [create]

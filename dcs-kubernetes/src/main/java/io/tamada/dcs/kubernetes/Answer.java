@@ -8,6 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// The result of a Kubernetes API request.
 sealed interface Answer {
 
+    /// Returns how long to wait before the next request: the `Retry-After` delay, if there is one.
+    default Duration pauseOr(Duration fallback) {
+        Duration asked = this instanceof Answered answered ? answered.pause() : null;
+        return asked != null && asked.isPositive() ? asked : fallback;
+    }
+
     /// A response from the API server.
     ///
     /// @param body an object, a list, or a Status that describes the error

@@ -106,6 +106,19 @@ final class Api implements AutoCloseable {
     /// Sends a request, and retries while the server is busy and a retry is harmless: reads always,
     /// writes only if they certainly had no effect.
     Answer ask(ApiRequest request, Deadline by) throws InterruptedException {
+        return judged(request, retried(request, by));
+    }
+
+    /// Sends the second of two equivalent requests if the Role does not allow the first. A
+    /// permission is missing only if it allows neither.
+    Answer askEither(ApiRequest first, ApiRequest second, Deadline by) throws InterruptedException {
+        Answer answer = retried(first, by);
+        return answer instanceof Answer.Answered answered && answered.lacksPermission()
+                ? ask(second, by)
+                : judged(first, answer);
+    }
+
+    private Answer retried(ApiRequest request, Deadline by) throws InterruptedException {
         Duration pause = PAUSE;
         String problem = "";
         boolean renewed = false;
@@ -116,7 +129,7 @@ final class Api implements AutoCloseable {
                 renewed = true;
                 continue;
             }
-            Duration wait = waitBefore(answer, pause);
+            Duration wait = answer.pauseOr(pause);
             if (!mayRepeat(request, answer) || by.remaining().compareTo(wait) <= 0) {
                 return explained(answer, problem);
             }
@@ -131,10 +144,6 @@ final class Api implements AutoCloseable {
     private void renewCredentials() {
         credentials.renew();
         client.connectionPool().evictAll();
-    }
-
-    private static Duration waitBefore(Answer answer, Duration fallback) {
-        return answer instanceof Answer.Answered a && a.pause() != null ? a.pause() : fallback;
     }
 
     private boolean mayRepeat(ApiRequest request, Answer answer) {
@@ -186,7 +195,7 @@ final class Api implements AutoCloseable {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         call.enqueue(new Receiver(answer, server));
         try {
-            return judged(request, answer.get(share.toNanos(), TimeUnit.NANOSECONDS));
+            return answer.get(share.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
             servers.failed(server);
             // If one connection is dead, the others in the pool may be dead too.
@@ -352,13 +361,15 @@ final class Api implements AutoCloseable {
             String start = text.length() > 200 ? text.substring(0, 200) + "…" : text;
             body = Map.of("message", start);
         }
+        return new Answer.Answered(status, body, retryAfter(response));
+    }
+
+    /// Returns null if the response asks for no delay. The API server gives it in seconds.
+    static @Nullable Duration retryAfter(Response response) {
         String pause = response.header("Retry-After");
-        return new Answer.Answered(
-                status,
-                body,
-                pause != null && pause.matches("\\d{1,6}")
-                        ? Duration.ofSeconds(Long.parseLong(pause))
-                        : null);
+        return pause != null && pause.matches("\\d{1,6}")
+                ? Duration.ofSeconds(Long.parseLong(pause))
+                : null;
     }
 
     /// Looks up the addresses of the API servers if `bypass_api_service` is set.

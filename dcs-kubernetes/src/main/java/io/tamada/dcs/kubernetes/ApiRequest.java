@@ -1,7 +1,9 @@
 package io.tamada.dcs.kubernetes;
 
 import io.tamada.dcs.Json;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A request for objects of one kind in one namespace.
@@ -25,7 +27,8 @@ record ApiRequest(
         WATCH("GET"),
         CREATE("POST"),
         PATCH("PATCH"),
-        DELETE("DELETE");
+        DELETE("DELETE"),
+        DELETECOLLECTION("DELETE");
 
         private final String method;
 
@@ -63,6 +66,15 @@ record ApiRequest(
 
     static ApiRequest delete(String namespace, String resource, String name) {
         return new ApiRequest(Verb.DELETE, namespace, resource, name, Map.of(), null);
+    }
+
+    /// Returns this request for one object as a request for a collection that has only that object.
+    ///
+    /// @param selectors further conditions that the object must meet
+    ApiRequest asCollection(Verb collective, Map<String, String> selectors) {
+        Map<String, String> all = new LinkedHashMap<>(selectors);
+        all.put("fieldSelector", "metadata.name=" + Objects.requireNonNull(name));
+        return new ApiRequest(collective, namespace, resource, null, all, null);
     }
 
     String path() {

@@ -23,6 +23,9 @@ final class KubeObjects implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
+    /// The longest `Retry-After` delay that a watch follows.
+    private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(1);
+
     /// A watch is considered hung if it has not delivered a change this long after a response
     /// showed it.
     private static final Duration WATCH_LAG_MAX = Duration.ofSeconds(5);
@@ -145,20 +148,21 @@ final class KubeObjects implements AutoCloseable {
     /// @return null on success, otherwise the problem
     @Nullable String list(Deadline by) throws InterruptedException {
         long before = cache.complete();
-        return switch (api.ask(all(ApiRequest.Verb.LIST, Map.of()), by)) {
+        return listed(api.ask(all(ApiRequest.Verb.LIST, Map.of()), by), before);
+    }
+
+    /// @param before the version up to which all changes were known when the list was requested
+    private @Nullable String listed(Answer answer, long before) {
+        return switch (answer) {
             case Answer.NoResponse(String problem, _) -> problem;
-            case Answer.Answered answered when answered.isOk() -> listed(answered.body(), before);
+            case Answer.Answered answered when answered.isOk() -> apply(answered.body(), before);
             case Answer.Answered answered -> answered.problem();
         };
     }
 
-    /// @param before the version up to which all changes were known when the list was requested
-    private @Nullable String listed(Map<String, @Nullable Object> answer, long before) {
+    private @Nullable String apply(Map<String, @Nullable Object> answer, long before) {
         try {
-            List<KubeObject> found = new ArrayList<>();
-            for (Object item : answer.get("items") instanceof List<?> items ? items : List.of()) {
-                found.add(KubeObject.of((Map<?, ?>) item));
-            }
+            List<KubeObject> found = objectsIn(answer);
             long version = KubeObject.version(KubeObject.part(answer, "metadata"));
             if (version < before) {
                 // Versions decrease only if the server was restored from a backup. The cache is
@@ -174,14 +178,30 @@ final class KubeObjects implements AutoCloseable {
         }
     }
 
+    /// Parses a list, or a single object.
+    private static List<KubeObject> objectsIn(Map<String, @Nullable Object> answer) {
+        if (!answer.containsKey("items")) {
+            return List.of(KubeObject.of(answer));
+        }
+        List<KubeObject> found = new ArrayList<>();
+        for (Object item : answer.get("items") instanceof List<?> items ? items : List.of()) {
+            found.add(KubeObject.of((Map<?, ?>) item));
+        }
+        return found;
+    }
+
     private ApiRequest all(ApiRequest.Verb verb, Map<String, String> more) {
         Map<String, String> query = new java.util.LinkedHashMap<>(more);
-        query.put(
+        query.putAll(labelSelector());
+        return new ApiRequest(verb, kind.namespace(), kind.resource(), null, query, null);
+    }
+
+    private Map<String, String> labelSelector() {
+        return Map.of(
                 "labelSelector",
                 kind.clusterLabels().entrySet().stream()
                         .map(label -> label.getKey() + "=" + label.getValue())
                         .collect(Collectors.joining(",")));
-        return new ApiRequest(verb, kind.namespace(), kind.resource(), null, query, null);
     }
 
     // ---- change
@@ -219,7 +239,11 @@ final class KubeObjects implements AutoCloseable {
                     }
                     case Answer.Answered answered when api.isBusy(answered) -> {
                         uncertain = true;
-                        TimeUnit.NANOSECONDS.sleep(by.within(PAUSE).remaining().toNanos());
+                        Duration pause = answered.pauseOr(PAUSE);
+                        if (by.remaining().compareTo(pause) <= 0) {
+                            return new Edit.Result.Unknown(answered.problem());
+                        }
+                        TimeUnit.NANOSECONDS.sleep(pause.toNanos());
                     }
                     case Answer.Answered answered -> {
                         return refused(new Edit.Result.Denied(answered.problem()), uncertain);
@@ -264,20 +288,29 @@ final class KubeObjects implements AutoCloseable {
     /// The current state of an object.
     ///
     /// @param object null if it does not exist
-    /// @param problem null if the read succeeded and this cluster may change the object
-    private record Looked(@Nullable KubeObject object, Edit.@Nullable Result problem) {}
+    /// @param problem null if the read succeeded
+    record Looked(@Nullable KubeObject object, Edit.@Nullable Result problem) {}
 
+    /// Reads an object that this cluster is about to change. Another's object is a problem.
     private Looked look(String name, Deadline by) throws InterruptedException {
-        return switch (api.ask(ApiRequest.get(kind.namespace(), kind.resource(), name), by)) {
-            case Answer.Answered answered when answered.isOk() -> {
-                KubeObject found = KubeObject.of(answered.body());
-                if (!found.labels().entrySet().containsAll(kind.clusterLabels().entrySet())) {
-                    String problem = api.errorLog().about(foreign(found));
-                    yield new Looked(null, new Edit.Result.Denied(problem));
-                }
-                update(known -> known.learned(found));
-                yield new Looked(found, null);
-            }
+        Looked looked = read(name, by);
+        KubeObject found = looked.object();
+        if (found == null) {
+            return looked;
+        }
+        if (!found.labels().entrySet().containsAll(kind.clusterLabels().entrySet())) {
+            return new Looked(null, new Edit.Result.Denied(api.errorLog().about(foreign(found))));
+        }
+        update(known -> known.learned(found));
+        return looked;
+    }
+
+    /// Reads an object, whatever its labels. A Role for Patroni may allow `list` but not `get`.
+    Looked read(String name, Deadline by) throws InterruptedException {
+        ApiRequest get = ApiRequest.get(kind.namespace(), kind.resource(), name);
+        return switch (api.askEither(get, get.asCollection(ApiRequest.Verb.LIST, Map.of()), by)) {
+            case Answer.Answered answered when answered.isOk() ->
+                    new Looked(objectsIn(answered.body()).stream().findFirst().orElse(null), null);
             case Answer.Answered answered when answered.isMissing() -> new Looked(null, null);
             case Answer.Answered answered when !api.isBusy(answered) ->
                     new Looked(null, new Edit.Result.Denied(answered.problem()));
@@ -302,12 +335,17 @@ final class KubeObjects implements AutoCloseable {
                 + " is required";
     }
 
-    /// Deletes those of the named objects that are in the cache.
+    /// Deletes those of the named objects that are in the cache. A Role for Patroni may allow
+    /// `deletecollection` but not `delete`. That request selects by the name and by all labels of
+    /// the cluster, which include the scope and the Citus group.
     ///
     /// @return null on success, otherwise the failure
     Edit.@Nullable Result delete(Set<String> names, Deadline by) throws InterruptedException {
         for (String name : cache.objects().keySet().stream().filter(names::contains).toList()) {
-            switch (api.ask(ApiRequest.delete(kind.namespace(), kind.resource(), name), by)) {
+            ApiRequest one = ApiRequest.delete(kind.namespace(), kind.resource(), name);
+            ApiRequest selected =
+                    one.asCollection(ApiRequest.Verb.DELETECOLLECTION, labelSelector());
+            switch (api.askEither(one, selected, by)) {
                 case Answer.NoResponse(String problem, _) -> {
                     return new Edit.Result.Unknown(problem);
                 }
@@ -358,14 +396,16 @@ final class KubeObjects implements AutoCloseable {
         boolean listed = false;
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                End end = listed || relisted() ? watched(lost) : End.FAILED;
-                listed = end == End.LATER || (end == End.FAILED && cache.complete() > 0);
-                if (end == End.FAILED) {
+                End end = listed ? watched(lost) : listedAndWatched(lost);
+                listed =
+                        end instanceof End.Later
+                                || (end instanceof End.Failed && cache.complete() > 0);
+                if (end instanceof End.Failed failed) {
                     if (!lost) {
                         listener.connection();
                     }
                     lost = true;
-                    TimeUnit.NANOSECONDS.sleep(pause.toNanos());
+                    TimeUnit.NANOSECONDS.sleep(failed.pause(pause).toNanos());
                     Duration longer = pause.multipliedBy(2);
                     pause = longer.compareTo(PAUSE_MAX) < 0 ? longer : PAUSE_MAX;
                 } else {
@@ -382,16 +422,33 @@ final class KubeObjects implements AutoCloseable {
     }
 
     /// How a watch ended.
-    private enum End {
+    private sealed interface End {
+
         /// It can resume at its last version.
-        LATER,
+        record Later() implements End {}
+
         /// The server no longer has that version, so all objects must be listed again.
-        TOO_OLD,
-        FAILED
+        record TooOld() implements End {}
+
+        /// @param retryAfter the delay that the server asked for; null for none
+        record Failed(@Nullable Duration retryAfter) implements End {
+
+            Duration pause(Duration backoff) {
+                if (retryAfter == null || retryAfter.compareTo(backoff) < 0) {
+                    return backoff;
+                }
+                return retryAfter.compareTo(RETRY_AFTER_MAX) < 0 ? retryAfter : RETRY_AFTER_MAX;
+            }
+        }
     }
 
-    private boolean relisted() throws InterruptedException {
-        return list(Deadline.after(time, PAUSE_MAX)) == null;
+    private End listedAndWatched(boolean wasLost) throws InterruptedException {
+        long before = cache.complete();
+        Answer answer =
+                api.ask(all(ApiRequest.Verb.LIST, Map.of()), Deadline.after(time, PAUSE_MAX));
+        return listed(answer, before) == null
+                ? watched(wasLost)
+                : new End.Failed(answer.pauseOr(PAUSE));
     }
 
     private End watched(boolean wasLost) {
@@ -407,10 +464,12 @@ final class KubeObjects implements AutoCloseable {
         try (Api.Watching open = api.watch(all(ApiRequest.Verb.WATCH, query))) {
             watching = open;
             if (open.response().code() != 200) {
-                return open.response().code() == 410 ? End.TOO_OLD : End.FAILED;
+                return open.response().code() == 410
+                        ? new End.TooOld()
+                        : new End.Failed(Api.retryAfter(open.response()));
             }
             if (cache.complete() < from) {
-                return End.TOO_OLD;
+                return new End.TooOld();
             }
             beginWatch(from);
             if (wasLost) {
@@ -418,7 +477,7 @@ final class KubeObjects implements AutoCloseable {
             }
             return events(open.response().body().source());
         } catch (IOException | IllegalArgumentException _) {
-            return End.FAILED;
+            return new End.Failed(null);
         } finally {
             live = false;
             watching = null;
@@ -429,7 +488,7 @@ final class KubeObjects implements AutoCloseable {
         while (true) {
             String line = lines.readUtf8Line();
             if (line == null) {
-                return End.LATER;
+                return new End.Later();
             }
             Map<String, @Nullable Object> event = Json.parseObject(line);
             Map<?, ?> tree = KubeObject.part(event, "object");
@@ -447,9 +506,20 @@ final class KubeObjects implements AutoCloseable {
                     hear(version, known -> known.upTo(version));
                 }
                 default -> {
-                    return Long.valueOf(410).equals(tree.get("code")) ? End.TOO_OLD : End.FAILED;
+                    return endedBy(tree);
                 }
             }
         }
+    }
+
+    /// An error in a watch that has begun is an event, which cannot have a `Retry-After` header.
+    private static End endedBy(Map<?, ?> status) {
+        if (Long.valueOf(410).equals(status.get("code"))) {
+            return new End.TooOld();
+        }
+        return new End.Failed(
+                KubeObject.part(status, "details").get("retryAfterSeconds") instanceof Long seconds
+                        ? Duration.ofSeconds(seconds)
+                        : null);
     }
 }

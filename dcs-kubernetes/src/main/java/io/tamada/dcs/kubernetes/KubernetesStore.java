@@ -120,7 +120,7 @@ final class KubernetesStore implements DistributedConfigStore {
                         },
                         time);
         this.leadership = new Leadership(objects, leader, clock, time);
-        this.routing = new Routing(settings, api, pods, time);
+        this.routing = new Routing(settings, pods, time);
     }
 
     @Override
@@ -152,7 +152,6 @@ final class KubernetesStore implements DistributedConfigStore {
                         : read(by);
         if (result instanceof ReadResult.Seen) {
             routing.label(false, by);
-            routing.createServices(by);
         }
         return result;
     }
@@ -226,6 +225,7 @@ final class KubernetesStore implements DistributedConfigStore {
                         return new Edit.Refuse(objection);
                     }
                     Map<String, @Nullable String> annotations = new LinkedHashMap<>();
+                    annotations.putAll(layout.protection(key));
                     if (now == null && name.equals(layout.object(DcsKey.Single.LEADER))) {
                         annotations.putAll(leadership.annotations());
                     }
@@ -239,12 +239,11 @@ final class KubernetesStore implements DistributedConfigStore {
                     return Edit.Put.of(annotations, guarded);
                 };
         Edit.Result result = objects.edit(name, author, by);
-        // The leader object already has the Service that clients use.
         if (result instanceof Edit.Result.Done(_, boolean created)
                 && created
                 && settings.endpoint() != null
-                && !name.equals(layout.prefix())) {
-            routing.needService(name, by);
+                && name.equals(layout.object(DcsKey.Single.CONFIG))) {
+            createService(name, by);
         }
         return written(
                 result,
@@ -252,6 +251,33 @@ final class KubernetesStore implements DistributedConfigStore {
                     Entry now = Layout.entry(key, after);
                     return now == null ? GONE : now.revision();
                 });
+    }
+
+    /// Creates a headless Service as a second [protection][Layout#protection] of an Endpoints
+    /// object. Patroni creates only that of the configuration, and operators delete no other.
+    private void createService(String name, Deadline by) throws InterruptedException {
+        Map<String, Object> service =
+                Map.of(
+                        "metadata", Map.of("name", name, "labels", objects.kind().clusterLabels()),
+                        "spec", Map.of("clusterIP", "None"));
+        String problem =
+                switch (api.ask(ApiRequest.create(settings.namespace(), "services", service), by)) {
+                    // A missing permission has been logged.
+                    case Answer.Answered answered ->
+                            answered.isOk() || answered.isConflict() || answered.lacksPermission()
+                                    ? null
+                                    : answered.problem();
+                    case Answer.NoResponse none -> none.problem();
+                };
+        if (problem != null) {
+            var _ =
+                    api.errorLog()
+                            .about(
+                                    "could not create the optional headless Service "
+                                            + name
+                                            + ": "
+                                            + problem);
+        }
     }
 
     /// Returns why the precondition fails, or null if it holds.
@@ -323,7 +349,6 @@ final class KubernetesStore implements DistributedConfigStore {
     private LeaseResult labelled(LeaseResult result, Deadline by) throws InterruptedException {
         if (result instanceof LeaseResult.Granted) {
             routing.label(true, by);
-            routing.createServices(by);
         }
         return result;
     }
@@ -350,7 +375,8 @@ final class KubernetesStore implements DistributedConfigStore {
                                 DcsKey.member(MemberName.of(pod.name())),
                                 Precondition.whatever(),
                                 by);
-                if (!gone.isApplied()) {
+                // A Role for patronictl need not allow this. A status ends with its pod anyway.
+                if (gone instanceof WriteResult.Unknown) {
                     return gone;
                 }
             }
@@ -390,16 +416,13 @@ final class KubernetesStore implements DistributedConfigStore {
     @Override
     public WriteResult keepSession(Duration ttl, Deadline by) throws InterruptedException {
         String name = member.required().value();
-        ApiRequest request = ApiRequest.get(settings.namespace(), "pods", name);
-        return switch (api.ask(request, by)) {
-            case Answer.Answered answered when answered.isOk() ->
-                    new WriteResult.Applied(new Revision(KubeObject.of(answered.body()).uid()));
-            case Answer.Answered answered ->
-                    api.isBusy(answered)
-                            ? new WriteResult.Unknown(answered.problem())
-                            : new WriteResult.Refused(answered.problem());
-            case Answer.NoResponse(String problem, _) -> new WriteResult.Unknown(problem);
-        };
+        KubeObjects.Looked looked = pods.read(name, by);
+        if (looked.problem() != null) {
+            return written(looked.problem(), _ -> GONE);
+        }
+        return looked.object() == null
+                ? new WriteResult.Refused(NO_POD + ": " + name)
+                : new WriteResult.Applied(new Revision(looked.object().uid()));
     }
 
     // ---- changes

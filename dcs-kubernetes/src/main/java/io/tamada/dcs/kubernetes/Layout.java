@@ -23,6 +23,10 @@ record Layout(String prefix, boolean endpoints) {
     /// The pod annotation that holds a member's status.
     static final String MEMBER = "status";
 
+    /// When kube-controller-manager starts, it deletes the Endpoints that have neither a Service of
+    /// the same name nor this annotation.
+    private static final String KEPT = "control-plane.alpha.kubernetes.io/leader";
+
     private static final List<String> SYNC = List.of("leader", "quorum", "sync_standby");
     private static final List<String> FAILOVER =
             List.of("leader", "member", "scheduled_at", "max_gap", "site");
@@ -50,6 +54,12 @@ record Layout(String prefix, boolean endpoints) {
             case SYNC -> prefix + "-sync";
             case FAILOVER -> prefix + "-failover";
         };
+    }
+
+    /// Returns the annotations that keep Kubernetes from deleting a key's object. The leader object
+    /// gets none: it has the clients' Service, and they would stop its mirroring to EndpointSlices.
+    Map<String, String> protection(DcsKey.Single key) {
+        return endpoints && !object(key).equals(prefix) ? Map.of(KEPT, "{}") : Map.of();
     }
 
     /// Converts a key's value to annotations.

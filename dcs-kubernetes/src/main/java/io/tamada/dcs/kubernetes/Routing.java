@@ -10,12 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the pod's labels and the headless Services as they should be. An idle member publishes its
-/// status only once, so these are also compared between writes.
+/// Keeps the pod's labels as they should be. An idle member publishes its status only once, so they
+/// are also compared between writes.
 final class Routing {
 
     private static final AlarmCode CODE = AlarmCode.critical("kubernetes_routing_differs");
@@ -27,17 +25,14 @@ final class Routing {
     private static final String LABELS = "pod labels";
 
     private final KubernetesSettings settings;
-    private final Api api;
     private final KubeObjects pods;
     private final Reconciler differences;
-    private final Set<String> missingServices = ConcurrentHashMap.newKeySet();
 
     /// The status on the pod; null if there is none, or while it is being replaced.
     private volatile @Nullable MemberStatus published;
 
-    Routing(KubernetesSettings settings, Api api, KubeObjects pods, TimeSource time) {
+    Routing(KubernetesSettings settings, KubeObjects pods, TimeSource time) {
         this.settings = settings;
-        this.api = api;
         this.pods = pods;
         differences = reconciler(time);
     }
@@ -85,53 +80,6 @@ final class Routing {
                         .anyMatch(label ->
                                 !Objects.equals(
                                         pod.labels().get(label.getKey()), label.getValue()));
-    }
-
-    /// Creates a headless Service for a new Endpoints object, because Kubernetes deletes Endpoints
-    /// without a Service of the same name.
-    void needService(String name, Deadline by) throws InterruptedException {
-        missingServices.add(name);
-        createServices(by);
-    }
-
-    /// Retries the Services whose creation failed.
-    void createServices(Deadline by) throws InterruptedException {
-        for (String name : missingServices) {
-            differences.reconcile(
-                    name,
-                    () ->
-                            missingServices.contains(name)
-                                    ? "the headless Service " + name + " does not exist"
-                                    : null,
-                    () -> createService(name, by.within(CORRECTION_MAX)));
-        }
-    }
-
-    private @Nullable String createService(String name, Deadline by) throws InterruptedException {
-        Map<String, Object> service =
-                Map.of(
-                        "metadata", Map.of("name", name, "labels", pods.kind().clusterLabels()),
-                        "spec", Map.of("clusterIP", "None"));
-        return switch (api.ask(ApiRequest.create(settings.namespace(), "services", service), by)) {
-            // Without the permission, which has been logged, the manifests must supply the Service.
-            case Answer.Answered answered
-                    when answered.isOk()
-                            || answered.isConflict()
-                            || answered.lacksPermission()
-                            || (answered.status() == 403 && exists(name, by)) -> {
-                missingServices.remove(name);
-                yield null;
-            }
-            case Answer.Answered answered -> answered.problem();
-            case Answer.NoResponse(String problem, _) -> problem;
-        };
-    }
-
-    /// A quota or a policy also rejects the creation of a Service that exists.
-    private boolean exists(String service, Deadline by) throws InterruptedException {
-        return api.ask(ApiRequest.get(settings.namespace(), "services", service), by)
-                        instanceof Answer.Answered answered
-                && answered.isOk();
     }
 
     List<Problem> problems() {

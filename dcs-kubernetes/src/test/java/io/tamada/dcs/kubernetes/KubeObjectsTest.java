@@ -16,10 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -188,6 +191,54 @@ class KubeObjectsTest {
         server.says(_ -> Reply.failure(403));
         assertThat(objects.edit("a", _ -> change("y"), soon()))
                 .isInstanceOf(Edit.Result.Denied.class);
+    }
+
+    @Test
+    void aRefusedWatchWaitsForRetryAfter() {
+        server.says(_ -> Reply.of(list(5)));
+        server.refusesWatches(Reply.failure(429).pausing(3600));
+        assertOneAttemptToWatch(() -> server.watches().size());
+    }
+
+    @Test
+    void aWatchThatEndsWithAnErrorWaitsForTheDelayInIt() {
+        server.says(_ -> Reply.of(list(5)));
+        server.tell("ERROR", "{\"code\":504,\"details\":{\"retryAfterSeconds\":3600}}");
+        assertOneAttemptToWatch(() -> server.watches().size());
+    }
+
+    @Test
+    void theListBeforeAWatchWaitsForRetryAfter() {
+        AtomicInteger lists = new AtomicInteger();
+        server.says(_ -> {
+            lists.incrementAndGet();
+            return Reply.failure(429).pausing(3600);
+        });
+        assertOneAttemptToWatch(lists::get);
+    }
+
+    private void assertOneAttemptToWatch(IntSupplier attempts) {
+        objects.follow();
+        Eventually.await("it tries", () -> attempts.getAsInt() > 0);
+        Eventually.holdsFor("it waits", Duration.ofMillis(500), () -> attempts.getAsInt() == 1);
+    }
+
+    /// A lease renewal is such a write.
+    @ParameterizedTest
+    @ValueSource(ints = {429, 503})
+    void aWriteEndsIfRetryAfterReachesBeyondItsDeadline(int status) throws Exception {
+        server.says(_ -> Reply.of(list(5, object("a", 5, "x"))));
+        assertThat(objects.list(soon())).isNull();
+        List<String> requests = new CopyOnWriteArrayList<>();
+        server.says(asked -> {
+            requests.add(asked);
+            return Reply.failure(status).pausing(3600);
+        });
+
+        assertThat(objects.edit("a", _ -> change("y"), soon()))
+                .isInstanceOf(Edit.Result.Unknown.class);
+
+        assertThat(requests).containsExactly("PATCH a");
     }
 
     @Test

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -80,35 +79,9 @@ class KubernetesFaultsTest extends OnApiServer {
         assertThat(api.seen()).hasSizeBetween(1, 6);
     }
 
+    /// An operator may have created the Service, and a Role for Patroni does not allow reading it.
     @Test
-    void aHeadlessServiceThatCannotBeCreatedIsReportedAndRetried() throws Exception {
-        ApiDouble api = api("127.0.0.1");
-        TestNamespace namespace = namespace("a");
-        ManualTime time = new ManualTime();
-        DistributedConfigStore store =
-                closing(namespace.open("a", TTL, Map.of(), api.environment(), time));
-        api.answers(request ->
-                request.path().endsWith("/services")
-                        ? Reply.of(422, "{\"message\": \"denied by a policy\"}")
-                        : null);
-        assertThat(configure(store, 1, Precondition.absent()).isApplied()).isTrue();
-
-        time.advance(Duration.ofSeconds(15));
-        store.readRecent(soon());
-        assertThat(store.problems())
-                .singleElement()
-                .asString()
-                .contains("kubernetes_routing_differs", "demo-config", "denied by a policy");
-
-        api.answers(_ -> null);
-        time.advance(Duration.ofSeconds(10));
-        store.readRecent(soon());
-        assertThat(store.problems()).isEmpty();
-        assertThat(namespace.object("services", "demo-config")).contains("\"clusterIP\":\"None\"");
-    }
-
-    @Test
-    void anExceededQuotaIsNotAMissingPermission() throws Exception {
+    void aServiceThatAQuotaForbidsIsNoAlarm() throws Exception {
         TestNamespace namespace = namespace("a");
         String quotas = KubernetesServer.in(namespace.name(), "resourcequotas");
         server().ask("POST", quotas, "{metadata: {name: none}, spec: {hard: {services: '0'}}}");
@@ -120,21 +93,11 @@ class KubernetesFaultsTest extends OnApiServer {
         ManualTime time = new ManualTime();
         DistributedConfigStore store = closing(namespace.open("a", TTL, time));
         assertThat(configure(store, 1, Precondition.absent()).isApplied()).isTrue();
-        Callable<String> alarms =
-                () -> {
-                    time.advance(Duration.ofSeconds(15));
-                    store.readRecent(soon());
-                    return store.problems().toString();
-                };
-        Eventually.await(
-                "the alarm names the quota", () -> alarms.call().contains("exceeded quota"));
-        assertThat(alarms.call())
-                .contains("kubernetes_routing_differs")
-                .doesNotContain("add this rule");
 
-        server().ask("DELETE", quotas + "/none", "");
-        Eventually.await("the alarm ends", () -> alarms.call().equals("[]"));
-        assertThat(namespace.object("services", "demo-config")).contains("\"clusterIP\":\"None\"");
+        time.advance(Duration.ofSeconds(15));
+        store.readRecent(soon());
+
+        assertThat(store.problems()).isEmpty();
     }
 
     @Test

@@ -18,18 +18,24 @@ import java.util.function.Function;
 import okhttp3.Headers;
 import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
+import org.jspecify.annotations.Nullable;
 
 /// An API server that answers as a test wants it to: what a real one says too rarely to wait for.
 final class ScriptedApi implements AutoCloseable {
 
-    record Reply(int status, String body) {
+    /// @param retryAfter in seconds; 0 for none
+    record Reply(int status, String body, int retryAfter) {
 
         static Reply of(String body) {
-            return new Reply(200, body);
+            return new Reply(200, body, 0);
         }
 
         static Reply failure(int status) {
-            return new Reply(status, "{\"kind\":\"Status\",\"message\":\"no\"}");
+            return new Reply(status, "{\"kind\":\"Status\",\"message\":\"no\"}", 0);
+        }
+
+        Reply pausing(int seconds) {
+            return new Reply(status, body, seconds);
         }
     }
 
@@ -38,6 +44,7 @@ final class ScriptedApi implements AutoCloseable {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private final List<String> watches = new CopyOnWriteArrayList<>();
     private volatile Function<String, Reply> script = _ -> Reply.failure(404);
+    private volatile @Nullable Reply watchRefusal;
 
     ScriptedApi() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -70,6 +77,11 @@ final class ScriptedApi implements AutoCloseable {
         script = answers;
     }
 
+    /// From now on watches are answered so.
+    void refusesWatches(Reply reply) {
+        watchRefusal = reply;
+    }
+
     /// Tells who watches.
     void tell(String type, String object) {
         events.add("{\"type\":\"" + type + "\",\"object\":" + object + "}\n");
@@ -100,6 +112,11 @@ final class ScriptedApi implements AutoCloseable {
             String query = exchange.getRequestURI().getQuery();
             if (query != null && query.contains("watch=true")) {
                 watches.add(query);
+                Reply refusal = watchRefusal;
+                if (refusal != null) {
+                    send(exchange, refusal);
+                    return;
+                }
                 exchange.sendResponseHeaders(200, 0);
                 exchange.getResponseBody().flush();
                 while (true) {
@@ -114,12 +131,19 @@ final class ScriptedApi implements AutoCloseable {
                             exchange.getRequestMethod()
                                     + " "
                                     + path.substring(path.lastIndexOf('/') + 1));
-            byte[] body = reply.body().getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(reply.status(), body.length);
-            exchange.getResponseBody().write(body);
+            send(exchange, reply);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static void send(HttpExchange exchange, Reply reply) throws IOException {
+        if (reply.retryAfter() > 0) {
+            exchange.getResponseHeaders().add("Retry-After", Integer.toString(reply.retryAfter()));
+        }
+        byte[] body = reply.body().getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(reply.status(), body.length);
+        exchange.getResponseBody().write(body);
     }
 
     @Override

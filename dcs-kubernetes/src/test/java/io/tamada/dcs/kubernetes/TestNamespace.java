@@ -44,8 +44,13 @@ record TestNamespace(KubernetesServer server, String name, Mode mode, Path accou
     }
 
     static TestNamespace on(KubernetesServer server, Mode mode, String... pods) throws IOException {
+        return withRole(server, mode, mode.role(), pods);
+    }
+
+    static TestNamespace withRole(KubernetesServer server, Mode mode, String role, String... pods)
+            throws IOException {
         String name = "n" + COUNT.incrementAndGet();
-        server.namespace(name, mode.role());
+        server.namespace(name, role);
         for (String pod : pods) {
             server.pod(
                     name,
