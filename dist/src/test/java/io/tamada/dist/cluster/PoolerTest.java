@@ -23,6 +23,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,12 @@ class PoolerTest {
         return started(cluster);
     }
 
+    Cluster startOneMember() throws IOException {
+        Cluster cluster = builder().members(1).build();
+        addPoolers(cluster, "pause_timeout: 30");
+        return started(cluster);
+    }
+
     private ClusterBuilder builder() throws IOException {
         return clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port()));
     }
@@ -81,7 +88,7 @@ class PoolerTest {
         }
     }
 
-    private void launch(PgBouncer pooler) throws IOException {
+    void launch(PgBouncer pooler) throws IOException {
         pooler.start(
                 SecondAccount.canRun(program())
                         ? SecondAccount.running(program())
@@ -95,7 +102,7 @@ class PoolerTest {
         return cluster;
     }
 
-    private static void awaitAlarms(Member member, String... codes) {
+    static void awaitAlarms(Member member, String... codes) {
         Eventually.await(
                 member + " has the pooler alarms " + List.of(codes),
                 Cluster.TIMEOUT,
@@ -109,14 +116,14 @@ class PoolerTest {
                                 .equals(List.of(codes)));
     }
 
-    private static void admin(PgBouncer pooler, String command) throws Exception {
+    static void admin(PgBouncer pooler, String command) throws Exception {
         String psql = Programs.postgres().resolve("psql").toString();
         Process process =
                 pooler.client(Account.OPERATOR, "pgbouncer", psql, "-Xc", command).start();
         assertThat(process.waitFor()).as(command).isZero();
     }
 
-    private PgBouncer beside(Member member) {
+    PgBouncer beside(Member member) {
         return Objects.requireNonNull(poolers.get(member));
     }
 
@@ -171,7 +178,7 @@ class PoolerTest {
             assertThat(port(busy)).isEqualTo(old.postgresPort());
             busy.commit();
             assertThat(beside(next).log().substring(logged))
-                    .doesNotContain("RELOAD", "KILL", "RESUME");
+                    .doesNotContain("RELOAD", "RECONNECT", "KILL", "RESUME");
         }
 
         try (PooledClient here = new PooledClient(beside(old));
@@ -315,6 +322,103 @@ class PoolerTest {
             assertThat(Sql.query(client, "SHOW port")).isEqualTo("" + next.postgresPort());
         }
         assertThat(beside(next).log()).contains("PAUSE command issued");
+    }
+
+    /// One agent misses the promotion, and learns from its PgBouncer what is left to do.
+    @Test
+    @Tag("full")
+    void clientsAreToldOfTheDemotionAndPromotionOfTheirSite() throws Exception {
+        Cluster cluster = start("pause_timeout: 30");
+        Member leader = cluster.awaitPrimary();
+        Member other = cluster.standbys().getFirst();
+
+        assertThat(cluster.ctl("demote-cluster", "--restore-command", "false", "--force"))
+                .contains("is demoted");
+        assertThat(isStandbyLeader(leader)).isTrue();
+        awaitGreetsAs(beside(leader), "standby");
+        awaitGreetsAs(beside(other), "standby");
+
+        other.stop();
+        leader.rest().configure(Collections.singletonMap("standby_cluster", null));
+        awaitGreetsAs(beside(leader), "primary");
+        awaitGreetsAs(beside(other), "standby");
+        other.start();
+        awaitGreetsAs(beside(other), "primary");
+
+        cluster.awaitHealthy();
+        int logged = beside(other).log().length();
+        restart(cluster, leader);
+        awaitPointsAt(beside(other), leader);
+        assertThat(beside(other).log().substring(logged))
+                .contains("PAUSE command")
+                .doesNotContain("RELOAD", "RECONNECT");
+    }
+
+    private static void awaitGreetsAs(PgBouncer pooler, String role) throws IOException {
+        String psql = Programs.postgres().resolve("psql").toString();
+        ProcessBuilder client =
+                pooler.client(
+                        Account.APPLICATION,
+                        "postgres",
+                        psql,
+                        "-Xc",
+                        "SELECT 1",
+                        "target_session_attrs=" + role);
+        Eventually.await(
+                "libpq takes the pooler for a " + role,
+                Cluster.TIMEOUT,
+                () -> client.start().waitFor() == 0);
+    }
+
+    private static void restart(Cluster cluster, Member member) throws Exception {
+        assertThat(cluster.ctl("restart", "demo", member.name(), "--force")).contains("Success");
+    }
+
+    @Test
+    @Tag("full")
+    void processesThatShareAPortArePausedOnlyThroughTheirSockets() throws Exception {
+        Cluster cluster = builder().members(1).build();
+        Member member = cluster.members().getFirst();
+        PgBouncer first = clusters.closing(new PgBouncer(member, "pause_timeout: 30"));
+        String shared =
+                Files.readString(first.configuration()) + "so_reuseport = 1\nunix_socket_dir = ";
+        Path directory = Files.createDirectory(folder.resolve("second"));
+        Path configuration =
+                Files.writeString(directory.resolve("pgbouncer.ini"), shared + directory + "\n");
+        Path log = directory.resolve("pgbouncer.log");
+        Files.writeString(first.configuration(), shared + member.folder() + "\n");
+        first.start(program().toString());
+        poolers.put(member, first);
+        restart(started(cluster), member);
+        assertThat(first.log()).as("a single process").contains("PAUSE command");
+        awaitAlarms(member);
+
+        Process second =
+                new ProcessBuilder(program().toString(), configuration.toString())
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start();
+        try {
+            awaitAlarms(member, "pooler_address_shared");
+            int logged = first.log().length();
+            restart(cluster, member);
+            assertThat(first.log().substring(logged) + Files.readString(log))
+                    .doesNotContain("PAUSE command");
+
+            String port = first.address().substring(first.address().lastIndexOf(':'));
+            member.stop();
+            member.edit(
+                    "pgbouncer: {instances: ['%s', '%s']}"
+                            .formatted(member.folder() + port, directory + port));
+            member.start();
+            cluster.awaitHealthy();
+            restart(cluster, member);
+            assertThat(List.of(first.log().substring(logged), Files.readString(log)))
+                    .allMatch(text -> text.contains("PAUSE command"));
+            awaitAlarms(member);
+        } finally {
+            second.destroyForcibly().onExit().join();
+        }
     }
 
     private static boolean isStandbyLeader(Member member) {

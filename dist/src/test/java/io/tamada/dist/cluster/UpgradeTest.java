@@ -352,6 +352,50 @@ class UpgradeTest {
         cluster.awaitHealthy();
         clients.forEach(PooledClient::awaitCommit);
         assertThat(clients).allSatisfy(client -> assertThat(client.errors()).isEmpty());
+        poolers.forEach(pooler -> awaitGreetsWith(pooler, 17));
+    }
+
+    /// An upgrade keeps the primary's address. After the rollback, a pool that has survived sets
+    /// `scram_iterations`, which version 15 rejects.
+    @Test
+    @Tag("full")
+    void aCurrentPgBouncerReportsTheVersionAfterAnUpgradeAndItsRollback() throws Exception {
+        Cluster cluster = clusters.in(folder).members(2).build();
+        List<PgBouncer> poolers = new ArrayList<>();
+        for (Member member : cluster.members()) {
+            poolers.add(
+                    clusters.closing(
+                            new PgBouncer(
+                                    Programs.unpacked("pgbouncer-current", "bin/pgbouncer"),
+                                    member,
+                                    "pause_timeout: 10")));
+        }
+        cluster.start();
+        cluster.awaitHealthy();
+        poolers.forEach(pooler -> awaitGreetsWith(pooler, 15));
+
+        assertThat(UpgradeFixture.command(cluster, "--bin-dir", programs(17).toString()))
+                .contains("Upgraded to version 17");
+        poolers.forEach(pooler -> awaitGreetsWith(pooler, 17));
+        for (PgBouncer pooler : poolers) {
+            assertThat(pooler.log()).containsOnlyOnce("RECONNECT command").doesNotContain("KILL");
+        }
+
+        assertThat(UpgradeFixture.command(cluster, "--rollback"))
+                .contains("Rolled back to version 15");
+        poolers.forEach(pooler -> awaitGreetsWith(pooler, 15));
+    }
+
+    /// The driver takes the version from the greeting.
+    private static void awaitGreetsWith(PgBouncer pooler, int version) {
+        Eventually.await(
+                "the pooler reports version " + version,
+                Cluster.TIMEOUT,
+                () -> {
+                    try (Connection connection = pooler.connect()) {
+                        return connection.getMetaData().getDatabaseMajorVersion() == version;
+                    }
+                });
     }
 
     @Test

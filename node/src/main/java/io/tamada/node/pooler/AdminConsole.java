@@ -7,10 +7,13 @@ import io.tamada.pg.process.Command;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The admin console of one PgBouncer. It connects when needed. Not thread-safe.
@@ -24,8 +27,10 @@ final class AdminConsole {
     private final TimeSource time;
     private @Nullable PsqlSession session;
 
-    /// Whether the connected version, 1.19 or later, has `SHOW STATE`.
-    private boolean showsState;
+    /// The results of `SHOW VERSION` and `SHOW CONFIG` at the last login.
+    private String version = "";
+
+    private Map<String, String> config = Map.of();
 
     AdminConsole(
             Supplier<String> program, HostPort address, PoolerSettings settings, TimeSource time) {
@@ -67,9 +72,10 @@ final class AdminConsole {
                             "active".equals(row.get("state")),
                             "1".equals(row.get("close_needed"))));
         }
+        boolean showsState = !version.matches(".*PgBouncer 1\\.1[0-8]\\b.*");
         boolean paused =
                 showsState
-                        ? !"yes".equals(value("SHOW STATE", "active"))
+                        ? !"yes".equals(values("SHOW STATE").get("active"))
                         : isPausedWithoutState(mayBePaused, servers);
         return new Observed(paused, databases, servers);
     }
@@ -95,12 +101,63 @@ final class AdminConsole {
                 port.matches("\\d{1,5}") ? Integer.parseInt(port) : 0);
     }
 
-    private String value(String statement, String key) throws IOException, InterruptedException {
-        return run(statement).rows().stream()
-                .filter(row -> key.equals(row.get("key")))
-                .map(row -> row.getOrDefault("value", ""))
-                .findFirst()
-                .orElse("");
+    private Map<String, String> values(String statement) throws IOException, InterruptedException {
+        Map<String, String> values = new HashMap<>();
+        for (Map<String, String> row : run(statement).rows()) {
+            values.put(row.getOrDefault("key", ""), row.getOrDefault("value", ""));
+        }
+        return values;
+    }
+
+    /// Whether the next login may reach another process. `so_reuseport` alone does not show that
+    /// there is one, and systemd can share a port without it.
+    boolean isShared() {
+        if (isSocket()) {
+            return false;
+        }
+        int listeners = Listeners.count(address.hosts().getFirst(), address.port());
+        return listeners == 0
+                ? !config.getOrDefault("so_reuseport", "0").equals("0")
+                : listeners > 1;
+    }
+
+    LoginSource loginSource() throws IOException, InterruptedException {
+        if (isOwnAccount() || !LoginSource.looksUpUsers(config)) {
+            return LoginSource.ELSEWHERE;
+        }
+        PsqlSession.Reply users = run("SHOW USERS");
+        return LoginSource.of(
+                settings.user(),
+                config,
+                users.isTruncated()
+                        ? Set.of()
+                        : users.rows().stream()
+                                .map(row -> row.getOrDefault("name", ""))
+                                .collect(Collectors.toSet()));
+    }
+
+    /// Returns the databases that have a pool. `SHOW DATABASES` omits unused ones of the entry `*`.
+    List<String> pooledDatabases() throws IOException, InterruptedException {
+        return run("SHOW POOLS").rows().stream()
+                .map(row -> row.getOrDefault("database", ""))
+                .filter(database -> !database.isEmpty() && !database.equals("pgbouncer"))
+                .distinct()
+                .toList();
+    }
+
+    /// Before 1.24, `RELOAD` includes the effect of `RECONNECT` if TLS to the server is allowed.
+    boolean reconnectsOnReload() {
+        return version.matches(".*PgBouncer 1\\.(1\\d|2[0-3])\\b.*")
+                && !"disable".equals(config.get("server_tls_sslmode"));
+    }
+
+    private boolean isSocket() {
+        return address.hosts().getFirst().startsWith("/");
+    }
+
+    /// PgBouncer admits this user from its own account, without any lookup.
+    private boolean isOwnAccount() {
+        return settings.user().equals("pgbouncer") && isSocket();
     }
 
     /// Sends commands. Success does not prove an effect: before 1.25, a failed `RELOAD` succeeds.
@@ -143,18 +200,17 @@ final class AdminConsole {
         if (open == null) {
             open = new PsqlSession(psql());
             session = open;
-            showsState = !run("SHOW VERSION").text().matches(".*PgBouncer 1\\.1[0-8]\\b.*");
+            version = run("SHOW VERSION").text();
+            config = values("SHOW CONFIG");
             requireAdmin();
         }
         return open;
     }
 
     /// A user in `stats_users` can log in and read everything, and would fail only in a switchover.
-    private void requireAdmin() throws IOException, InterruptedException {
-        boolean ownAccount =
-                settings.user().equals("pgbouncer") && address.hosts().getFirst().startsWith("/");
-        if (!ownAccount
-                && !List.of(value("SHOW CONFIG", "admin_users").split("[,\\s]+", -1))
+    private void requireAdmin() throws IOException {
+        if (!isOwnAccount()
+                && !List.of(config.getOrDefault("admin_users", "").split("[,\\s]+", -1))
                         .contains(settings.user())) {
             throw new IOException(settings.user() + " is not in its admin_users");
         }

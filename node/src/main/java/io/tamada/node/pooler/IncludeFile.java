@@ -20,6 +20,8 @@ import java.util.zip.CRC32;
 ///
 /// `SHOW DATABASES` does not list the entry `*`, so the file ends with a marker entry whose
 /// `dbname` is a checksum of the others. An instance that lists it has loaded exactly this content.
+/// The checksum is followed by the target's [Incarnation], so that an instance can tell a restarted
+/// agent which one it was last given.
 ///
 /// @param databases names with their further options
 record IncludeFile(Path path, Map<String, String> databases) {
@@ -27,17 +29,30 @@ record IncludeFile(Path path, Map<String, String> databases) {
     /// The name of the marker entry.
     static final String MARKER = "tamada_target";
 
-    String content(Target.Address address) {
+    String content(Target target) {
         return "; Written by Tamada whenever the primary changes.\n"
-                + entries(address)
-                + entry(MARKER, address, "dbname=" + checksum(address));
+                + entries(target.address())
+                + entry(MARKER, target.address(), "dbname=" + label(target));
     }
 
     /// The `dbname` of the marker entry.
-    String checksum(Target.Address address) {
+    String label(Target target) {
         CRC32 sum = new CRC32();
-        sum.update(entries(address).getBytes(StandardCharsets.UTF_8));
-        return "tamada_" + Long.toHexString(sum.getValue());
+        sum.update(entries(target.address()).getBytes(StandardCharsets.UTF_8));
+        Incarnation incarnation = target.incarnation();
+        return "tamada_"
+                + Long.toHexString(sum.getValue())
+                + (incarnation == null ? "" : incarnation.suffix());
+    }
+
+    boolean isLabel(String dbname, Target target) {
+        return agrees(dbname, label(target), target);
+    }
+
+    /// Compares texts that end with a label. An unknown incarnation does not erase a recorded one.
+    private static boolean agrees(String actual, String wanted, Target target) {
+        return actual.equals(wanted)
+                || (target.incarnation() == null && actual.startsWith(wanted + "_"));
     }
 
     private String entries(Target.Address address) {
@@ -53,21 +68,22 @@ record IncludeFile(Path path, Map<String, String> databases) {
                 + "\n";
     }
 
-    boolean names(Target.Address address) throws IOException {
+    boolean names(Target target) throws IOException {
         return Files.exists(path)
-                && new String(Files.readAllBytes(path), StandardCharsets.UTF_8)
-                        .strip()
-                        .equals(content(address).strip());
+                && agrees(
+                        new String(Files.readAllBytes(path), StandardCharsets.UTF_8).strip(),
+                        content(target).strip(),
+                        target);
     }
 
     /// Writes in place if possible. That keeps the owner, group, ACL and links through which
     /// PgBouncer's own account reads the file, and which the agent may be unable to set on a new
     /// one.
-    void write(Target.Address address) throws IOException {
+    void write(Target target) throws IOException {
         if (Files.exists(path) && !Files.isWritable(path)) {
-            replace(content(address));
+            replace(content(target));
         } else {
-            overwrite(content(address).getBytes(StandardCharsets.UTF_8));
+            overwrite(content(target).getBytes(StandardCharsets.UTF_8));
         }
     }
 

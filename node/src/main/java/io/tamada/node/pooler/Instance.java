@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -41,6 +42,11 @@ final class Instance {
 
     private Observed observed = new Observed(false, List.of(), List.of());
     private @Nullable ResumeTimer timer;
+
+    /// What its pools may have cached; null if unknown.
+    private @Nullable Greeting greeting;
+
+    private LoginSource login = LoginSource.ELSEWHERE;
 
     /// An earlier agent may have been killed together with its timer.
     private boolean ownsPause = true;
@@ -98,13 +104,14 @@ final class Instance {
         }
     }
 
-    /// `KILL` comes last, because a paused PgBouncer refuses it.
+    /// Transactions are dropped last, because a paused PgBouncer refuses `KILL`.
     private boolean reconcile(Wanted now) throws InterruptedException {
         Wanted.Hold hold = now.hold();
         Target target = now.target();
         try {
             observe();
-            if (hold != null && !observed.paused()) {
+            // A `RESUME` could reach another process, and leave this one paused.
+            if (!checkSharing() && hold != null && !observed.paused()) {
                 pause(hold.until());
             }
             draining = hold != null && observed.paused() && observed.hasTransactions();
@@ -115,11 +122,106 @@ final class Instance {
             alarms.control().failed(name, Errors.text(e));
             return false;
         }
-        boolean pointed = file == null || target == null || repoint(file, target);
-        boolean resumed = hold != null || resume();
-        return pointed
-                && resumed
-                && (hold != null || file == null || target == null || dropConnections(target));
+        if (hold != null) {
+            // A proxy does not follow a leader that is still being promoted.
+            return file == null || target == null || follow(target);
+        }
+        boolean followed = target == null || follow(target);
+        boolean resumed = resume();
+        boolean settled =
+                followed && resumed && (file == null || target == null || dropConnections(target));
+        checkLogin();
+        return settled;
+    }
+
+    /// @return whether other processes share the address
+    private boolean checkSharing() {
+        boolean shared = console.isShared();
+        alarms.sharing()
+                .observed(
+                        name,
+                        shared
+                                ? named(
+                                        "is any one of the processes that share this port (so_reuseport), so it is not paused in a switchover, and follows a new primary late")
+                                : null);
+        return shared;
+    }
+
+    private void checkLogin() throws InterruptedException {
+        LoginSource before = login;
+        try {
+            login = console.loginSource();
+        } catch (IOException | RuntimeException _) {
+            // The last result stands. The next pass reports a console that does not respond.
+        }
+        if (login == LoginSource.UNKNOWN && before != LoginSource.UNKNOWN) {
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "{0} uses auth_query, and the agent cannot check that its own user is in auth_file. If it is not, this PgBouncer will not follow a failover",
+                    name);
+        }
+        alarms.login()
+                .observed(
+                        name,
+                        login == LoginSource.DATABASE
+                                ? named(
+                                        "looks up the agent's user with auth_query, so it cannot be repointed after the loss of that server, and may stay paused")
+                                : null);
+    }
+
+    /// The greeting is discarded first, because the loaded file records that as done.
+    private boolean follow(Target target) throws InterruptedException {
+        if (greeting == null && file != null) {
+            greeting = observed.recordedGreeting();
+        }
+        Greeting current = target.greeting();
+        boolean greets = current == null || discardGreeting(current);
+        boolean pointed = file == null || repoint(file, target);
+        if (greets && pointed && current != null) {
+            greeting = current;
+        }
+        return greets && pointed;
+    }
+
+    private boolean discardGreeting(Greeting current) throws InterruptedException {
+        return alarms.target()
+                .reconcile(
+                        name + " greeting",
+                        () ->
+                                greeting != null && greeting.isOutdatedBy(current, file != null)
+                                        ? named("may report a former role or version of the server")
+                                        : null,
+                        () -> {
+                            String error = renewPools(Objects.requireNonNull(greeting), current);
+                            if (error == null) {
+                                greeting = current;
+                            }
+                            return error;
+                        });
+    }
+
+    private @Nullable String renewPools(Greeting cached, Greeting current)
+            throws IOException, InterruptedException {
+        if (file != null && !observed.paused() && cached.isRolledBackBy(current)) {
+            // A pool never forgets a tracked parameter, and fails every client if the older server
+            // does not know it. An error is no reason to drop the other databases' clients again.
+            List<Target.Address> own = List.of(cached.address(), current.address());
+            var _ =
+                    kill(
+                            console.pooledDatabases().stream()
+                                    .filter(database -> !observed.leadsElsewhere(database, own))
+                                    .toList(),
+                            "has pools from before a rollback");
+            return null;
+        }
+        LOG.log(
+                System.Logger.Level.INFO,
+                "{0} renews its server connections, because the leader has changed its role or version",
+                name);
+        // A RELOAD follows. If it reconnected again, it would abort the logins that have just
+        // begun,
+        // and PgBouncer would reject clients until server_login_retry has passed.
+        return order(file != null && console.reconnectsOnReload() ? "RELOAD" : "RECONNECT");
     }
 
     private void observe() throws IOException, InterruptedException {
@@ -156,10 +258,10 @@ final class Instance {
         return alarms.target()
                 .reconcile(
                         name,
-                        () -> named(observed.misdirection(included, target.address())),
+                        () -> named(observed.misdirection(included, target)),
                         () -> {
                             String error = order("RELOAD");
-                            if (observed.misdirection(included, target.address()) != null) {
+                            if (observed.misdirection(included, target) != null) {
                                 return error == null ? "RELOAD had no effect" : error;
                             }
                             LOG.log(
@@ -213,7 +315,7 @@ final class Instance {
                                 busyElsewhere(target).isEmpty()
                                         ? null
                                         : named("has transactions on a former primary"),
-                        () -> kill(busyElsewhere(target)));
+                        () -> kill(busyElsewhere(target), "has transactions on a former primary"));
     }
 
     private List<String> busyElsewhere(Target target) {
@@ -230,13 +332,15 @@ final class Instance {
         }
     }
 
-    private @Nullable String kill(List<String> databases) throws IOException, InterruptedException {
+    private @Nullable String kill(List<String> databases, String reason)
+            throws IOException, InterruptedException {
         String error = null;
         for (String database : databases) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "{0} has transactions on a former primary: dropping all connections of database {1}",
+                    "{0} {1}: dropping all connections of database {2}",
                     name,
+                    reason,
                     database);
             killed.add(database);
             String quoted = AdminConsole.quoted(database);

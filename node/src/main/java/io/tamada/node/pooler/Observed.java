@@ -30,7 +30,8 @@ record Observed(boolean paused, List<Database> databases, List<Server> servers) 
     }
 
     /// Returns why new connections do not go to the wanted address; null if they do.
-    @Nullable String misdirection(IncludeFile file, Target.Address wanted) {
+    @Nullable String misdirection(IncludeFile file, Target target) {
+        Target.Address wanted = target.address();
         for (Database database : databases) {
             boolean managed =
                     database.name().equals(IncludeFile.MARKER)
@@ -39,10 +40,27 @@ record Observed(boolean paused, List<Database> databases, List<Server> servers) 
                 return "connects to " + database.address() + " instead of " + wanted;
             }
         }
-        String checksum = file.checksum(wanted);
-        return databases.stream().anyMatch(database -> database.dbname().equals(checksum))
+        return databases.stream().anyMatch(database -> file.isLabel(database.dbname(), target))
                 ? null
                 : "has not loaded " + file.path() + ", which names " + wanted;
+    }
+
+    /// Whether a database is configured for none of the given addresses.
+    boolean leadsElsewhere(String name, List<Target.Address> addresses) {
+        return databases.stream()
+                .anyMatch(database ->
+                        database.name().equals(name) && !addresses.contains(database.address()));
+    }
+
+    /// Returns the greeting that the loaded include file records; null if it has none.
+    @Nullable Greeting recordedGreeting() {
+        for (Database database : databases) {
+            if (database.name().equals(IncludeFile.MARKER)) {
+                Incarnation server = Incarnation.recordedIn(database.dbname());
+                return server == null ? null : new Greeting(database.address(), server);
+            }
+        }
+        return null;
     }
 
     /// Returns the databases that are configured for the wanted address, but have a transaction on

@@ -9,11 +9,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// The differences between the wanted and the observed state of a member's instances, by kind.
-record PoolerAlarms(Reconciler control, Reconciler target, Reconciler pause) {
+record PoolerAlarms(
+        Reconciler control,
+        Reconciler target,
+        Reconciler pause,
+        Reconciler login,
+        Reconciler sharing) {
 
     static final AlarmCode UNREACHABLE = AlarmCode.warning("pooler_unreachable");
     static final AlarmCode MISDIRECTED = AlarmCode.warning("pooler_misdirected");
     static final AlarmCode PAUSED = AlarmCode.warning("pooler_paused");
+    static final AlarmCode LOGIN_NEEDS_DATABASE = AlarmCode.warning("pooler_login_needs_database");
+    static final AlarmCode ADDRESS_SHARED = AlarmCode.warning("pooler_address_shared");
 
     private static final Duration GRACE = Duration.ofSeconds(2);
 
@@ -29,10 +36,22 @@ record PoolerAlarms(Reconciler control, Reconciler target, Reconciler pause) {
                         MISDIRECTED,
                         GRACE,
                         "see PgBouncer's log, and check that it includes and can read pgbouncer.include_file"),
-                new Reconciler(time, PAUSED, GRACE, "send RESUME on PgBouncer's admin console"));
+                new Reconciler(time, PAUSED, GRACE, "send RESUME on PgBouncer's admin console"),
+                new Reconciler(
+                        time,
+                        LOGIN_NEEDS_DATABASE,
+                        Duration.ZERO,
+                        "add the user to PgBouncer's auth_file, and reload PgBouncer"),
+                new Reconciler(
+                        time,
+                        ADDRESS_SHARED,
+                        Duration.ZERO,
+                        "list each process in pgbouncer.instances by its own socket directory, instead of this address"));
     }
 
     List<Problem> problems() {
-        return Stream.of(control, target, pause).flatMap(kind -> kind.problems().stream()).toList();
+        return Stream.of(control, target, pause, login, sharing)
+                .flatMap(kind -> kind.problems().stream())
+                .toList();
     }
 }

@@ -7,6 +7,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.time.Deadline;
@@ -191,19 +192,29 @@ public final class Poolers implements AutoCloseable {
         }
     }
 
+    /// Whether a leader, or the promotion or demotion of this site, is expected.
     private boolean isInTransition() {
-        return wanted.get().hold() != null || !Wanted.serves(view.leaderMember());
+        MemberStatus leader = view.leaderMember();
+        return wanted.get().hold() != null
+                || leader == null
+                || !Wanted.serves(leader)
+                || leader.isPrimary() == node().status().settings().isStandbyCluster();
     }
 
-    /// Member keys change all the time, and matter only while a leader is expected.
+    /// Member keys change all the time, and matter only in a transition. So does the system
+    /// identifier, which has no hint of its own.
     private void hint(WakeUps.Hint hint) {
-        if (hint == WakeUps.Hint.LEADER || (hint == WakeUps.Hint.MEMBERS && isInTransition())) {
+        if (hint == WakeUps.Hint.LEADER
+                || ((hint == WakeUps.Hint.MEMBERS || hint == WakeUps.Hint.OTHER)
+                        && isInTransition())) {
             wakeUps.release();
         }
     }
 
     private void event(HaEvent event) {
-        if (event instanceof HaEvent.LeaderChanged || event instanceof HaEvent.MemberChanged) {
+        if (event instanceof HaEvent.LeaderChanged
+                || event instanceof HaEvent.MemberChanged
+                || event instanceof HaEvent.ConfigChanged) {
             wakeUps.release();
         }
     }
@@ -271,13 +282,13 @@ public final class Poolers implements AutoCloseable {
                         .reconcile(
                                 included.path().toString(),
                                 () ->
-                                        included.names(target.address())
+                                        included.names(target)
                                                 ? null
                                                 : "PgBouncer's include file does not name "
                                                         + target.address(),
                                 () -> {
                                     try {
-                                        included.write(target.address());
+                                        included.write(target);
                                         return null;
                                     } catch (IOException e) {
                                         return "could not write " + included.path() + ": " + e;

@@ -59,6 +59,10 @@ final class PsqlSession implements AutoCloseable {
             return rows;
         }
 
+        boolean isTruncated() {
+            return lines.size() >= LINES_MAX;
+        }
+
         /// Returns all output on one line. A command that succeeds has none.
         String text() {
             return String.join(" ", lines).replaceAll("\\s+", " ").strip();

@@ -3,11 +3,13 @@ package io.tamada.node.pooler;
 import io.tamada.dcs.UrlHost;
 import io.tamada.ha.model.MemberName;
 import java.net.URI;
+import org.jspecify.annotations.Nullable;
 
 /// The member to which PgBouncer should connect.
 ///
 /// @param url its `conn_url`, as published
-record Target(MemberName member, String url) {
+/// @param incarnation null until the DCS has shown it
+record Target(MemberName member, String url, @Nullable Incarnation incarnation) {
 
     private static final int DEFAULT_PORT = 5432;
 
@@ -28,5 +30,14 @@ record Target(MemberName member, String url) {
         return new Address(
                 address.host().replaceAll("[\\[\\]]", ""),
                 address.port() < 0 ? DEFAULT_PORT : address.port());
+    }
+
+    /// Returns null if the incarnation is unknown or the URL is invalid.
+    @Nullable Greeting greeting() {
+        try {
+            return incarnation == null ? null : new Greeting(address(), incarnation);
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
     }
 }

@@ -25,7 +25,7 @@ record Wanted(@Nullable Target target, @Nullable Hold hold) {
     }
 
     /// Follows the leader once it serves clients, which also ends the pause of its predecessor.
-    /// Paused instances follow it earlier, so that only `RESUME` remains after the promotion.
+    /// Paused instances follow it earlier, in case their timer has to resume them.
     ///
     /// @param view read after the pause was requested
     Wanted after(ClusterView view) {
@@ -35,7 +35,10 @@ record Wanted(@Nullable Target target, @Nullable Hold hold) {
             return this;
         }
         boolean succeeded = hold != null && !hold.leader().equals(leader.name()) && serves(leader);
-        return new Wanted(new Target(leader.name(), url), succeeded ? null : hold);
+        Incarnation incarnation =
+                Incarnation.of(
+                        view.systemId(), leader, target == null ? null : target.incarnation());
+        return new Wanted(new Target(leader.name(), url, incarnation), succeeded ? null : hold);
     }
 
     /// A leader with the role `promoted` is still in recovery.

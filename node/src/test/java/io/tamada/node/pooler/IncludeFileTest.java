@@ -3,6 +3,8 @@ package io.tamada.node.pooler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SystemId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,9 +20,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class IncludeFileTest {
 
-    private static final Target.Address PRIMARY = new Target.Address("10.0.0.1", 5432);
+    private static final Target PRIMARY = target(5432, null);
 
     @TempDir private Path folder;
+
+    private static Target target(int port, @Nullable Incarnation incarnation) {
+        return new Target(new MemberName("pg1"), "postgres://10.0.0.1:" + port, incarnation);
+    }
 
     private IncludeFile file(String content, String mode) throws IOException {
         Path path = Files.writeString(folder.resolve("primary.ini"), content);
@@ -42,7 +49,19 @@ class IncludeFileTest {
                 .contains("* = host=10.0.0.1 port=5432 pool_size=5\n")
                 .doesNotContain("elsewhere");
         assertThat(file.names(PRIMARY)).isTrue();
-        assertThat(file.names(new Target.Address("10.0.0.1", 5433))).isFalse();
+        assertThat(file.names(target(5433, null))).isFalse();
+    }
+
+    @Test
+    void onlyAnotherKnownIncarnationIsADifference() throws IOException {
+        SystemId system = new SystemId("7000000001");
+        IncludeFile file = file("", "rw-r-----");
+
+        file.write(target(5432, new Incarnation(system, 12)));
+
+        assertThat(file.names(target(5432, new Incarnation(system, 12)))).isTrue();
+        assertThat(file.names(target(5432, null))).isTrue();
+        assertThat(file.names(target(5432, new Incarnation(system, 1)))).isFalse();
     }
 
     @ParameterizedTest

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WantedTest {
 
     private static final MemberName OLD = new MemberName("old");
-    private static final Target FIRST = new Target(OLD, "postgres://old/postgres");
+    private static final Target FIRST = new Target(OLD, "postgres://old/postgres", null);
     private static final Wanted.Hold HOLD =
             new Wanted.Hold(OLD, Deadline.after(new SystemTime(), Duration.ZERO));
 
@@ -58,7 +58,8 @@ class WantedTest {
                         new Wanted(
                                 new Target(
                                         new MemberName(target),
-                                        "postgres://" + target + "/postgres"),
+                                        "postgres://" + target + "/postgres",
+                                        null),
                                 after ? HOLD : null));
     }
 

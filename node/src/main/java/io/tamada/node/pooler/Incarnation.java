@@ -1,0 +1,56 @@
+package io.tamada.node.pooler;
+
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Timeline;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// A period in which the server at one address keeps its role and its major version. Every
+/// promotion begins a timeline, and every major upgrade or rollback changes the system identifier,
+/// so a comparison also reveals a change that was undone while nobody was looking.
+///
+/// @param timeline that of a primary, or [#IN_RECOVERY]: a standby follows its source to another
+///   timeline without any effect on its clients
+record Incarnation(SystemId system, int timeline) {
+
+    static final int IN_RECOVERY = 0;
+
+    private static final Pattern SUFFIX = Pattern.compile("_(\\d{10,})_(\\d{1,9})$");
+
+    /// Returns the leader's incarnation. What the DCS does not show is taken to be unchanged.
+    static @Nullable Incarnation of(
+            @Nullable SystemId system, MemberStatus leader, @Nullable Incarnation before) {
+        if (system == null) {
+            return before;
+        }
+        Timeline timeline = leader.timeline();
+        if (leader.isRunning() && leader.knownRole().orElse(null) != MemberRole.PRIMARY) {
+            return new Incarnation(system, IN_RECOVERY);
+        }
+        if (leader.isRunning() && timeline != null) {
+            return new Incarnation(system, timeline.value());
+        }
+        // An upgraded server will start on the first timeline, and its clients are still paused.
+        return before == null || before.system.equals(system) ? before : new Incarnation(system, 1);
+    }
+
+    boolean isInRecovery() {
+        return timeline == IN_RECOVERY;
+    }
+
+    /// Returns the end of a name that records this incarnation.
+    String suffix() {
+        return "_" + system + "_" + timeline;
+    }
+
+    /// Returns null if the name has no [#suffix].
+    static @Nullable Incarnation recordedIn(String name) {
+        Matcher found = SUFFIX.matcher(name);
+        return found.find()
+                ? new Incarnation(new SystemId(found.group(1)), Integer.parseInt(found.group(2)))
+                : null;
+    }
+}

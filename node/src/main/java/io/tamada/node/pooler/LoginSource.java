@@ -1,0 +1,94 @@
+package io.tamada.node.pooler;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Where PgBouncer finds a user that has logged in to its admin console.
+enum LoginSource {
+    /// In `auth_file`, or somewhere else that does not depend on PostgreSQL.
+    ELSEWHERE,
+    /// With `auth_query`, which needs a running server and a PgBouncer that is not paused.
+    DATABASE,
+    UNKNOWN;
+
+    private static final Pattern USER = Pattern.compile("\\s*\"((?:[^\"]++|\"\")*+)\"");
+
+    /// Whether an unknown user would be looked up. That precedes the choice of a method, so it
+    /// includes `trust`, `peer` and `cert`. The admin console has no such login without
+    /// `auth_dbname`.
+    ///
+    /// @param config the result of `SHOW CONFIG`
+    static boolean looksUpUsers(Map<String, String> config) {
+        return !config.getOrDefault("auth_user", "").isEmpty()
+                && !config.getOrDefault("auth_dbname", "").isEmpty()
+                && !Set.of("any", "pam", "ldap").contains(config.getOrDefault("auth_type", ""));
+    }
+
+    /// Decides for a PgBouncer that [looks up users][#looksUpUsers].
+    ///
+    /// @param known the result of `SHOW USERS`; empty if it is incomplete. From PgBouncer 1.23 on
+    ///   it includes users that were looked up, and only the files tell them apart.
+    static LoginSource of(String user, Map<String, String> config, Set<String> known) {
+        if (!known.isEmpty() && !known.contains(user)) {
+            return DATABASE;
+        }
+        String authFile = config.getOrDefault("auth_file", "");
+        try {
+            if (!authFile.isEmpty()) {
+                Set<String> listed = read(authFile, LoginSource::users);
+                if (listed.contains(user)) {
+                    return ELSEWHERE;
+                }
+                // A PgBouncer on another host or in another container has its own file at this
+                // path.
+                if (Collections.disjoint(listed, known)) {
+                    return UNKNOWN;
+                }
+            }
+            return "hba".equals(config.get("auth_type"))
+                            && read(config.getOrDefault("auth_hba_file", ""), LoginSource::hasLdap)
+                    ? UNKNOWN
+                    : DATABASE;
+        } catch (IOException | UncheckedIOException _) {
+            return UNKNOWN;
+        }
+    }
+
+    private static Set<String> users(Stream<String> authFile) {
+        return authFile.map(USER::matcher)
+                .filter(Matcher::lookingAt)
+                .map(found -> found.group(1).replace("\"\"", "\""))
+                .collect(Collectors.toSet());
+    }
+
+    /// A user that matches such a rule is not looked up.
+    private static boolean hasLdap(Stream<String> hbaFile) {
+        return hbaFile.anyMatch(line -> line.matches("[^#]*\\bldap\\b.*"));
+    }
+
+    /// A relative name depends on PgBouncer's working directory.
+    private static <T> T read(String name, Function<Stream<String>, T> reader) throws IOException {
+        if (!name.startsWith("/") || !Files.isRegularFile(Path.of(name))) {
+            throw new IOException(name + " is not the absolute path of a file");
+        }
+        try (BufferedReader text =
+                new BufferedReader(
+                        new InputStreamReader(
+                                Files.newInputStream(Path.of(name)), StandardCharsets.UTF_8))) {
+            return reader.apply(text.lines());
+        }
+    }
+}
