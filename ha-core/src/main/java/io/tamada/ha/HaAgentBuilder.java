@@ -35,7 +35,7 @@ public final class HaAgentBuilder {
     private @Nullable PeerClient peers;
     private Watchdog watchdog = Watchdog.NONE;
     private TimeSource time = new SystemTime();
-    private Threads threads = Threads.virtual();
+    private Threads threads = Threads.platform();
     private @Nullable Supplier<Mailbox> mailboxes;
     private Function<Observation, Step> policy = new HaPolicy()::decide;
     private ConfigDocument config = ConfigDocument.EMPTY;
@@ -88,7 +88,7 @@ public final class HaAgentBuilder {
         return this;
     }
 
-    /// Sets the thread factory. Default: virtual threads.
+    /// Sets the thread factory. Default: [Threads#platform].
     public HaAgentBuilder threads(Threads value) {
         threads = value;
         return this;

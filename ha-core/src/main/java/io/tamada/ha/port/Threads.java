@@ -17,26 +17,33 @@ public interface Threads {
         boolean join(java.time.Duration atMost) throws InterruptedException;
     }
 
-    /// Returns an implementation that uses virtual threads.
+    /// Returns an implementation that uses [PlatformThreads].
+    static Threads platform() {
+        return (name, body) -> running(PlatformThreads.start(name, body));
+    }
+
+    /// Returns an implementation that uses virtual threads. A primary on these loses its lease
+    /// while other virtual threads keep all carrier threads busy.
     static Threads virtual() {
-        return (name, body) -> {
-            Thread thread = Thread.ofVirtual().name(name).start(body);
-            return new Running() {
-                @Override
-                public void interrupt() {
-                    thread.interrupt();
-                }
+        return (name, body) -> running(Thread.ofVirtual().name(name).start(body));
+    }
 
-                @Override
-                public boolean isAlive() {
-                    return thread.isAlive();
-                }
+    private static Running running(Thread thread) {
+        return new Running() {
+            @Override
+            public void interrupt() {
+                thread.interrupt();
+            }
 
-                @Override
-                public boolean join(java.time.Duration atMost) throws InterruptedException {
-                    return thread.join(atMost);
-                }
-            };
+            @Override
+            public boolean isAlive() {
+                return thread.isAlive();
+            }
+
+            @Override
+            public boolean join(java.time.Duration atMost) throws InterruptedException {
+                return thread.join(atMost);
+            }
         };
     }
 }

@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -308,14 +310,33 @@ public final class Engine {
                 // Called from a listener. The shutdown can continue only after it returns.
                 return;
             }
-            long seconds = HANDOVER_TIMEOUT.toSeconds();
-            if (ended.thenApply(_ -> true)
-                    .completeOnTimeout(false, seconds, TimeUnit.SECONDS)
-                    .join()) {
+            if (endsWithin(HANDOVER_TIMEOUT)) {
                 return;
             }
         }
         abort();
+    }
+
+    /// An interrupt does not end the wait, and stays set.
+    private boolean endsWithin(Duration timeout) {
+        Deadline by = Deadline.after(context.time(), timeout);
+        boolean interrupted = false;
+        try {
+            while (true) {
+                try {
+                    var _ = ended.get(by.remaining().toNanos(), TimeUnit.NANOSECONDS);
+                    return true;
+                } catch (InterruptedException _) {
+                    interrupted = true;
+                }
+            }
+        } catch (ExecutionException | TimeoutException _) {
+            return false;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     public void abort() {

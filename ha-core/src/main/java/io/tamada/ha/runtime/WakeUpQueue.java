@@ -5,10 +5,14 @@ import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/// The production mailbox: a set of wake-up reasons guarded by a lock.
+/// The production mailbox: a set of wake-up reasons for one waiting thread.
+///
+/// It has no lock, because the application's threads use it too. A virtual thread that is next in
+/// line for a lock, and gets no carrier, blocks all threads behind it.
 public final class WakeUpQueue implements Mailbox {
 
     /// The maximum number of slices in a long wait.
@@ -16,9 +20,10 @@ public final class WakeUpQueue implements Mailbox {
 
     private final TimeSource time;
     private final long sliceNanos;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition arrived = lock.newCondition();
-    private final EnumSet<WakeReason> waiting = EnumSet.noneOf(WakeReason.class);
+    private final Semaphore arrived = new Semaphore(0);
+
+    /// One bit for each reason.
+    private final AtomicInteger waiting = new AtomicInteger();
 
     /// @param slice waits are split into slices of this length to detect a host suspend; each slice
     ///   costs a little CPU time
@@ -29,31 +34,35 @@ public final class WakeUpQueue implements Mailbox {
 
     @Override
     public void post(WakeReason reason) {
-        lock.lock();
-        try {
-            waiting.add(reason);
-            arrived.signalAll();
-        } finally {
-            lock.unlock();
+        if (waiting.getAndUpdate(bits -> bits | bit(reason)) == 0) {
+            arrived.release();
         }
     }
 
     @Override
     public Set<WakeReason> await(long untilNanos) throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            while (waiting.isEmpty()) {
-                long left = untilNanos - time.nanos();
-                if (left <= 0) {
-                    return Set.of();
-                }
-                var _ = arrived.awaitNanos(Math.min(left, Math.max(sliceNanos, left / SLICES_MAX)));
-            }
-            Set<WakeReason> reasons = EnumSet.copyOf(waiting);
-            waiting.clear();
-            return reasons;
-        } finally {
-            lock.unlock();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
         }
+        while (true) {
+            arrived.drainPermits();
+            int bits = waiting.getAndSet(0);
+            if (bits != 0) {
+                Set<WakeReason> reasons = EnumSet.allOf(WakeReason.class);
+                reasons.removeIf(reason -> (bits & bit(reason)) == 0);
+                return reasons;
+            }
+            long left = untilNanos - time.nanos();
+            if (left <= 0) {
+                return Set.of();
+            }
+            long slice = Math.min(left, Math.max(sliceNanos, left / SLICES_MAX));
+            var _ = arrived.tryAcquire(slice, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    @SuppressWarnings("EnumOrdinal") // the bits never leave this object
+    private static int bit(WakeReason reason) {
+        return 1 << reason.ordinal();
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.ha.runtime;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.TaskProgress;
@@ -63,7 +64,12 @@ final class Worker<T> {
         }
         Run<T> run = new Run<>(work, time.nanos());
         current = run;
-        run.thread = threads.start("tamada-task", () -> work(run, title, body));
+        try {
+            run.thread = threads.start("tamada-task", () -> work(run, title, body));
+        } catch (OutOfMemoryError e) {
+            // The operating system refuses another thread.
+            work(run, title, _ -> new TaskResult.Failed(Errors.text(e), false));
+        }
     }
 
     private void work(Run<T> run, String title, Function<TaskProgress, TaskResult> body) {

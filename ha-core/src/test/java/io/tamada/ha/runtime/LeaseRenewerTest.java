@@ -150,7 +150,7 @@ class LeaseRenewerTest {
                 new Nobody(),
                 new Guard(),
                 time,
-                Threads.virtual(),
+                Threads.platform(),
                 new Engine(),
                 new Waiting(),
                 Waiting::new,

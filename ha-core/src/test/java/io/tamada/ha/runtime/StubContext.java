@@ -54,7 +54,7 @@ final class StubContext {
                 new Nobody(),
                 watchdog,
                 time,
-                Threads.virtual(),
+                Threads.platform(),
                 mailbox,
                 mailbox,
                 () -> mailbox,

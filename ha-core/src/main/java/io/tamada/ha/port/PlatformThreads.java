@@ -1,0 +1,91 @@
+package io.tamada.ha.port;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/// Creates the threads of a member and of its DCS backend.
+///
+/// They are platform threads, because an application can occupy all threads of the virtual-thread
+/// scheduler and of the common pool, and neither preempts a task. They are daemons of normal
+/// priority, their names start with `tamada-`, and they inherit nothing from their creator but its
+/// context class loader.
+///
+/// An interrupt does not end a read from a [java.net.Socket] on such a thread. Close the socket.
+public final class PlatformThreads {
+
+    private static final String PREFIX = "tamada-";
+
+    private static final long IDLE_SECONDS = 2;
+
+    /// The creator's group could limit the priority, or be interrupted as a whole.
+    private static final ThreadGroup GROUP = new ThreadGroup(rootGroup(), "tamada");
+
+    private PlatformThreads() {}
+
+    private static ThreadGroup rootGroup() {
+        ThreadGroup group = Thread.currentThread().getThreadGroup();
+        while (group.getParent() != null) {
+            group = group.getParent();
+        }
+        return group;
+    }
+
+    /// Starts a thread.
+    ///
+    /// @throws OutOfMemoryError if the operating system refuses another thread
+    public static Thread start(String name, Runnable body) {
+        Thread thread = factory(name).newThread(body);
+        thread.start();
+        return thread;
+    }
+
+    /// Returns a factory for an executor or a library.
+    public static ThreadFactory factory(String name) {
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        ThreadFactory threads =
+                Thread.ofPlatform()
+                        .group(GROUP)
+                        .name(name.startsWith(PREFIX) ? name : PREFIX + name)
+                        .daemon()
+                        .priority(Thread.NORM_PRIORITY)
+                        .inheritInheritableThreadLocals(false)
+                        .factory();
+        return body -> {
+            Thread thread = threads.newThread(body);
+            thread.setContextClassLoader(loader);
+            return thread;
+        };
+    }
+
+    /// Returns an executor for calls that have a timeout of their own. Each starts at once, so the
+    /// callers must limit their number. An idle thread ends after two seconds, even without a
+    /// shutdown.
+    ///
+    /// If the operating system refuses another thread, the caller runs the task. PostgreSQL's
+    /// backends can use up a limit on processes, and that must not cost the lease.
+    public static ExecutorService pool(String name) {
+        return pool(factory(name));
+    }
+
+    static ExecutorService pool(ThreadFactory threads) {
+        return new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                threads) {
+            @Override
+            public void execute(Runnable task) {
+                try {
+                    super.execute(task);
+                } catch (OutOfMemoryError _) {
+                    task.run();
+                }
+            }
+        };
+    }
+}
