@@ -1,5 +1,6 @@
 package io.tamada.dcs;
 
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.net.InetAddress;
@@ -42,8 +43,7 @@ public final class HostAddresses {
     public synchronized List<InetAddress> of(String host, Deadline by) throws InterruptedException {
         Name name = name(host);
         if (!name.lookingUp && name.due.hasPassed()) {
-            // A lookup would occupy the carrier of a virtual thread.
-            Thread.ofPlatform().daemon().name("host-lookup").start(() -> lookUp(host, name));
+            PlatformThreads.start("host-lookup", () -> lookUp(host, name));
             name.lookingUp = true;
             name.due = Deadline.after(time, RETRY);
         }

@@ -3,7 +3,9 @@ package io.tamada.dcs;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
@@ -11,12 +13,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
@@ -38,7 +43,7 @@ public final class HttpLine implements AutoCloseable {
     /// A shorter timeout is no evidence that a connection is dead.
     private static final Duration DROPPED_AFTER = Duration.ofSeconds(1);
 
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService threads = PlatformThreads.pool("http");
     private final HttpClient.Builder builder;
     private HttpClient client;
     private boolean closed;
@@ -84,9 +89,15 @@ public final class HttpLine implements AutoCloseable {
                         .connectTimeout(connecting)
                         .executor(threads)
                         .sslContext(
-                                tls != null ? tls : TlsManagers.deferred(SSLContext::getDefault))
+                                tls != null ? tls : TlsManagers.deferred(HttpLine::runtimeContext))
                         .sslParameters(parameters);
         this.client = builder.build();
+    }
+
+    /// An application can replace the result of [SSLContext#getDefault], even with a context that
+    /// trusts every server.
+    private static SSLContext runtimeContext() throws NoSuchAlgorithmException {
+        return SSLContext.getInstance("Default");
     }
 
     /// Sends a request and waits for the response until the deadline.
@@ -112,12 +123,45 @@ public final class HttpLine implements AutoCloseable {
         return start(client(), request, bodyBytesMax);
     }
 
-    private static CompletableFuture<HttpResponse<String>> start(
-            HttpClient client, HttpRequest request, long bodyBytesMax) {
-        return client.sendAsync(
-                request,
-                HttpResponse.BodyHandlers.limiting(
-                        HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8), bodyBytesMax));
+    /// Does not use [HttpClient#sendAsync], which delivers its result through the common pool.
+    private CompletableFuture<HttpResponse<String>> start(
+            HttpClient used, HttpRequest request, long bodyBytesMax) {
+        CompletableFuture<HttpResponse<String>> response = new CompletableFuture<>();
+        try {
+            Future<?> sending =
+                    threads.submit(() -> exchange(used, request, bodyBytesMax, response));
+            var _ =
+                    response.whenComplete((_, _) -> {
+                        if (response.isCancelled()) {
+                            // The client aborts the exchange when its caller is interrupted.
+                            sending.cancel(true);
+                        }
+                    });
+        } catch (RejectedExecutionException _) {
+            response.completeExceptionally(new IOException("closed"));
+        }
+        return response;
+    }
+
+    private static void exchange(
+            HttpClient used,
+            HttpRequest request,
+            long bodyBytesMax,
+            CompletableFuture<HttpResponse<String>> response) {
+        try {
+            response.complete(
+                    used.send(
+                            request,
+                            HttpResponse.BodyHandlers.limiting(
+                                    HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8),
+                                    bodyBytesMax)));
+        } catch (InterruptedException _) {
+            response.completeExceptionally(new IOException("closed"));
+            Thread.currentThread().interrupt();
+        } catch (IOException | RuntimeException | Error e) {
+            // The client wraps the failure in a new exception, to show the caller's stack.
+            response.completeExceptionally(Objects.requireNonNullElse(e.getCause(), e));
+        }
     }
 
     private synchronized HttpClient client() {
@@ -132,14 +176,14 @@ public final class HttpLine implements AutoCloseable {
         }
     }
 
-    private static Reply answered(HttpClient client, HttpRequest.Builder request, Deadline by)
+    private Reply answered(HttpClient used, HttpRequest.Builder request, Deadline by)
             throws InterruptedException {
         Duration left = by.remaining();
         if (!left.isPositive()) {
             return new Reply.Silent("deadline expired before the request was sent", false);
         }
         CompletableFuture<HttpResponse<String>> response =
-                start(client, request.timeout(left).build(), Json.LENGTH_MAX);
+                start(used, request.timeout(left).build(), Json.LENGTH_MAX);
         try {
             return new Reply.Answered(response.get(left.toNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException _) {

@@ -2,6 +2,7 @@ package io.tamada.dcs;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -51,7 +52,7 @@ public final class ServerVersion {
         if (readsUntilQuery == 0 && (pause == null || pause.hasPassed())) {
             readsUntilQuery = succeeded ? Integer.MAX_VALUE : 0;
             pause = Deadline.after(time, INTERVAL);
-            Thread.ofVirtual().name("dcs-version").start(() -> ask(Deadline.after(time, TIMEOUT)));
+            PlatformThreads.start("dcs-version", () -> ask(Deadline.after(time, TIMEOUT)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.dcs;
 
+import io.tamada.ha.port.PlatformThreads;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -7,6 +8,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
@@ -24,6 +26,8 @@ public record UrlHost(String host, int port) {
 
     private static final Pattern PLACE =
             Pattern.compile("(?:[^@]*@)?([A-Za-z0-9_.-]+)(?::([0-9]{1,5}))?");
+
+    private static final Executor THREADS = PlatformThreads.pool("host-lookup");
 
     /// Returns the host and port of a URL, or null if it has no host.
     public static @Nullable UrlHost of(URI url) {
@@ -62,16 +66,14 @@ public record UrlHost(String host, int port) {
             return CompletableFuture.completedFuture(url);
         }
         CompletableFuture<URI> found = new CompletableFuture<>();
-        Thread.ofVirtual()
-                .name("host-lookup")
-                .start(() -> {
-                    try {
-                        String address = InetAddress.getByName(place.host()).getHostAddress();
-                        found.complete(place.replaced(url, address));
-                    } catch (UnknownHostException | RuntimeException e) {
-                        found.completeExceptionally(e);
-                    }
-                });
+        THREADS.execute(() -> {
+            try {
+                String address = InetAddress.getByName(place.host()).getHostAddress();
+                found.complete(place.replaced(url, address));
+            } catch (UnknownHostException | RuntimeException e) {
+                found.completeExceptionally(e);
+            }
+        });
         return found;
     }
 

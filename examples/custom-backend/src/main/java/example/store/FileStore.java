@@ -11,6 +11,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.Revision;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,7 +184,7 @@ final class FileStore implements KeyValueStore {
     @Override
     public synchronized Subscription watch(WakeUps wakeUps) {
         if (watching == null && !closed) {
-            watching = Thread.ofVirtual().name("file-watch").start(this::poll);
+            watching = PlatformThreads.start("file-watch", this::poll);
         }
         return subscribers.add(wakeUps);
     }

@@ -6,6 +6,7 @@ import io.tamada.dcs.Subscribers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.model.Revision;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -57,7 +58,7 @@ final class ConsulWatch implements AutoCloseable {
     synchronized Subscription add(WakeUps wakeUps) {
         Subscription own = subscribers.add(wakeUps);
         if (watching == null && !closed) {
-            watching = Thread.ofVirtual().name("consul-watch").start(this::watch);
+            watching = PlatformThreads.start("consul-watch", this::watch);
         }
         return () -> remove(own);
     }

@@ -3,6 +3,7 @@ package io.tamada.dcs.consul;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -102,7 +103,7 @@ final class ServiceRegistration implements AutoCloseable {
         ServiceEntry entry = status == null ? null : template.of(status);
         wanted = entry == null ? null : new Wanted(entry, template, token);
         if (working == null && template.settings().enabled()) {
-            working = Thread.ofVirtual().name("consul-service").start(this::work);
+            working = PlatformThreads.start("consul-service", this::work);
         } else if (!Objects.equals(before, wanted)) {
             wakeUps.release();
         }

@@ -4,6 +4,7 @@ import com.google.common.net.HostAndPort;
 import io.tamada.dcs.HostAddresses;
 import io.tamada.dcs.UrlHost;
 import io.tamada.dcs.tls.PemTls;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
@@ -17,6 +18,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,8 +34,8 @@ import org.kiwiproject.consul.util.failover.ConsulFailoverInterceptor;
 
 /// Owns the consul-client instance, and gives its blocking calls a deadline.
 ///
-/// Each call runs on a virtual thread and is cancelled when the caller stops waiting. After a
-/// timeout or a broken connection, later calls use new connections: the others may be dead too.
+/// Each call runs on its own thread and is cancelled when the caller stops waiting. After a timeout
+/// or a broken connection, later calls use new connections: the others may be dead too.
 final class Transport implements AutoCloseable {
 
     static final String TOO_LATE = "request timed out";
@@ -49,6 +51,7 @@ final class Transport implements AutoCloseable {
 
     private final TimeSource time = new SystemTime();
     private final HostAddresses addresses = new HostAddresses(time);
+    private final Executor calls = PlatformThreads.pool("consul-call");
     private volatile URI address;
     private final Consul consul;
     private volatile @Nullable String token;
@@ -143,7 +146,7 @@ final class Transport implements AutoCloseable {
             OkHttpClient used, Attempt<T> attempt, HttpUrl server, Duration timeout)
             throws InterruptedException {
         FutureTask<Answer<T>> task = new FutureTask<>(() -> run(used, attempt, server));
-        Thread.ofVirtual().name("consul-call").start(task);
+        calls.execute(task);
         boolean answered = false;
         try {
             Answer<T> answer = task.get(timeout.toNanos(), TimeUnit.NANOSECONDS);

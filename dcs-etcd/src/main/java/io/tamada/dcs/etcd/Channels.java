@@ -21,6 +21,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.grpc.stub.MetadataUtils;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -44,9 +45,7 @@ final class Channels implements AutoCloseable {
     /// its last use, and an exiting JVM waits for threads that are blocked on the network.
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(
-                    1,
-                    Thread.ofPlatform().daemon().name("etcd").factory(),
-                    NioIoHandler.newFactory());
+                    1, PlatformThreads.factory("etcd"), NioIoHandler.newFactory());
 
     private static final int MESSAGE_BYTES_MAX = 32 << 20;
 

@@ -1,5 +1,6 @@
 package io.tamada.dcs.etcd;
 
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -57,9 +58,14 @@ final class Discovery {
             lastAsked = server;
             running = true;
         }
-        Thread request = Thread.ofVirtual().name("etcd-discovery").start(() -> refresh(list));
-        if (first) {
-            var _ = request.join(by.within(FIRST_WAIT).remaining());
+        try {
+            Thread request = PlatformThreads.start("etcd-discovery", () -> refresh(list));
+            if (first) {
+                var _ = request.join(by.within(FIRST_WAIT).remaining());
+            }
+        } catch (OutOfMemoryError _) {
+            // The operating system refuses another thread.
+            finished(List.of());
         }
     }
 

@@ -6,6 +6,7 @@ import io.tamada.dcs.etcd.Etcd2Reply.Answered;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WakeUps.Hint;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -36,7 +37,7 @@ final class Etcd2Watch implements AutoCloseable {
     synchronized Subscription add(WakeUps wakeUps) {
         Subscription own = subscribers.add(wakeUps);
         if (thread == null && !closed) {
-            thread = Thread.ofVirtual().name("etcd-watch").start(this::run);
+            thread = PlatformThreads.start("etcd-watch", this::run);
         }
         return own;
     }

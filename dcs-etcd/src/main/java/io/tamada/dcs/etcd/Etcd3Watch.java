@@ -13,6 +13,7 @@ import io.tamada.dcs.etcd.EtcdAuthentication.Signed;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WakeUps.Hint;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ final class Etcd3Watch implements AutoCloseable {
 
     private synchronized void start() {
         if (thread == null && closed.getCount() > 0) {
-            thread = Thread.ofVirtual().name("etcd-watch").start(this::run);
+            thread = PlatformThreads.start("etcd-watch", this::run);
         }
     }
 

@@ -1,9 +1,11 @@
 package io.tamada.dcs.etcd;
 
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -16,6 +18,7 @@ final class ServiceLookup {
     private final ServiceRecords records;
     private final Servers servers;
     private final TimeSource time;
+    private final Executor threads = PlatformThreads.pool("etcd-dns");
     private final AtomicReference<CountDownLatch> asking =
             new AtomicReference<>(new CountDownLatch(0));
     private volatile long askedAtNanos;
@@ -48,18 +51,16 @@ final class ServiceLookup {
             return asking.get();
         }
         askedAtNanos = time.nanos();
-        Thread.ofVirtual()
-                .name("etcd-dns")
-                .start(() -> {
-                    try {
-                        ServiceRecords.Found found = records.find();
-                        if (found != null) {
-                            servers.configure(found.servers(), found.encrypted());
-                        }
-                    } finally {
-                        now.countDown();
-                    }
-                });
+        threads.execute(() -> {
+            try {
+                ServiceRecords.Found found = records.find();
+                if (found != null) {
+                    servers.configure(found.servers(), found.encrypted());
+                }
+            } finally {
+                now.countDown();
+            }
+        });
         return now;
     }
 }

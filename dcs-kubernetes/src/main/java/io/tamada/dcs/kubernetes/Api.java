@@ -4,6 +4,7 @@ import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -52,7 +52,7 @@ final class Api implements AutoCloseable {
     private final Servers servers;
     private final AtomicReference<@Nullable String> denial = new AtomicReference<>();
     private final DeduplicatingErrorLog errorLog = new DeduplicatingErrorLog();
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService threads = PlatformThreads.pool("kubernetes-call");
     private final OkHttpClient client;
     private volatile boolean closed;
 

@@ -5,6 +5,7 @@ import io.tamada.dcs.KeyValueStore.Entry;
 import io.tamada.dcs.Subscribers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
+import io.tamada.ha.port.PlatformThreads;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +36,7 @@ final class ChangeHints implements AutoCloseable {
             seen = present();
         }
         if (alarm == null && !closed) {
-            alarm = Thread.ofVirtual().name("kubernetes-lease-alarm").start(this::raise);
+            alarm = PlatformThreads.start("kubernetes-lease-alarm", this::raise);
         }
         return subscribers.add(wakeUps);
     }

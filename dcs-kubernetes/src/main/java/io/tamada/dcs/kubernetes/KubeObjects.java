@@ -2,6 +2,7 @@ package io.tamada.dcs.kubernetes;
 
 import io.tamada.dcs.Json;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
@@ -368,9 +369,7 @@ final class KubeObjects implements AutoCloseable {
     synchronized void follow() {
         if (follower == null && !closed) {
             follower =
-                    Thread.ofVirtual()
-                            .name("kubernetes-watch-" + kind.resource())
-                            .start(this::following);
+                    PlatformThreads.start("kubernetes-watch-" + kind.resource(), this::following);
         }
     }
 

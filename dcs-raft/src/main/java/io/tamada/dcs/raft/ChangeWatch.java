@@ -4,6 +4,7 @@ import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.Subscribers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -43,7 +44,7 @@ final class ChangeWatch implements AutoCloseable {
 
     private synchronized void start() {
         if (thread == null && !closed) {
-            thread = Thread.ofVirtual().name("raft-watch").start(this::run);
+            thread = PlatformThreads.start("raft-watch", this::run);
         }
     }
 

@@ -5,6 +5,7 @@ import io.tamada.dcs.raft.wire.Caller;
 import io.tamada.dcs.raft.wire.GroupId;
 import io.tamada.dcs.raft.wire.Network;
 import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +43,7 @@ final class GroupReplacement {
     private final RaftDirectory directory;
     private final Network network;
     private final ScheduledExecutorService timer;
+    private final Executor threads = PlatformThreads.pool("raft-succession");
     private final AtomicBoolean busy = new AtomicBoolean();
 
     GroupReplacement(
@@ -58,7 +61,7 @@ final class GroupReplacement {
     /// Starts a check after a node of another group was rejected. Does not block.
     void suspect() {
         if (isLeaderless() && busy.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("raft-succession").start(this::check);
+            threads.execute(this::check);
         }
     }
 

@@ -4,6 +4,7 @@ import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.VoteGate;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
@@ -68,7 +69,7 @@ final class Membership implements AutoCloseable {
     }
 
     void start() {
-        thread = Thread.ofVirtual().name("raft-membership").start(this::run);
+        thread = PlatformThreads.start("raft-membership", this::run);
     }
 
     private void run() {

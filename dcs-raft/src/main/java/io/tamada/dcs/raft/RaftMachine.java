@@ -18,6 +18,7 @@ import io.tamada.dcs.raft.machine.Outcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Peers;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -202,7 +203,7 @@ final class RaftMachine extends StateMachineAdapter {
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
         byte[] state = CommandCodec.written(machine::save);
-        Thread.ofVirtual().name("raft-snapshot").start(() -> done.run(saved(writer, state)));
+        PlatformThreads.start("raft-snapshot", () -> done.run(saved(writer, state)));
     }
 
     private static Status saved(SnapshotWriter writer, byte[] state) {

@@ -24,6 +24,7 @@ import io.tamada.dcs.raft.wire.WireTimers;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
@@ -73,7 +74,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private final Listener listener;
     private final ScheduledThreadPoolExecutor timer = WireTimers.scheduler("raft-timer");
     private final FixedThreadsExecutorGroup appenders = NodeOptionsFactory.appenders();
-    private final Executor perTask = task -> Thread.ofVirtual().name("raft-call").start(task);
+    private final Executor perTask = PlatformThreads.pool("raft-call");
     private final Semaphore requestPermits = new Semaphore(REQUESTS_MAX);
     private final Caller consensusCaller;
     private final Caller storeCaller;
@@ -90,7 +91,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private final GroupReplacement replacement;
     private final VoterLinks links;
     private final ExecutorService checks =
-            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("raft-check").factory());
+            Executors.newThreadPerTaskExecutor(PlatformThreads.factory("raft-check"));
     private final HeartbeatScaler scaler;
     private final HeartbeatTiming heartbeatTiming;
     private volatile @Nullable Node node;
@@ -159,6 +160,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
             Runnable whenBroken) {
         Address self = Objects.requireNonNull(settings.self());
         LibraryLogging.disableByDefault();
+        LibrarySignal.keepHandler();
         ProtobufMsgFactory.load();
         RaftDirectory directory = RaftDirectory.open(settings.dataDir(), self);
         Listener listener;
@@ -521,16 +523,15 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     private static void joinFor(Node node, Duration limit) {
         Thread joining =
-                Executors.defaultThreadFactory()
-                        .newThread(() -> {
+                PlatformThreads.start(
+                        "raft-stop",
+                        () -> {
                             try {
                                 node.join();
                             } catch (InterruptedException _) {
                                 Thread.currentThread().interrupt();
                             }
                         });
-        joining.setDaemon(true);
-        joining.start();
         try {
             if (!joining.join(limit)) {
                 LOG.log(

@@ -4,6 +4,7 @@ import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Network;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -58,7 +59,7 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
                 network,
                 quorum,
                 time,
-                () -> Thread.ofVirtual().name("raft-revival").start(() -> revive(opened)));
+                () -> PlatformThreads.start("raft-revival", () -> revive(opened)));
     }
 
     /// @param openedNanos when the failed node was opened; a node that keeps failing is reopened

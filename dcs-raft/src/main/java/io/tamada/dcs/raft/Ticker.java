@@ -3,6 +3,8 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.raft.machine.Command;
 import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.machine.LogClock;
+import io.tamada.ha.port.PlatformThreads;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -23,6 +25,7 @@ final class Ticker {
     private final RaftMachine machine;
     private final RaftRequestHandler handler;
     private final ScheduledExecutorService timer;
+    private final Executor threads = PlatformThreads.pool("raft-tick");
     private @Nullable Future<?> next;
     private long nextExpiry = Long.MAX_VALUE;
     private boolean proposing;
@@ -69,7 +72,7 @@ final class Ticker {
             proposing = machine.nextExpiry() <= leadership.stamp();
         }
         if (proposing) {
-            Thread.ofVirtual().name("raft-tick").start(this::propose);
+            threads.execute(this::propose);
         } else {
             reconsider();
         }

@@ -88,11 +88,13 @@ abstract class RaftContract extends DcsContract {
             running.silence(silent);
         }
 
-        /// The consensus library's pools for the whole process, and what carries virtual threads.
+        /// The consensus library's pools for the whole process, those of the voters, which outlive
+        /// a test, and what carries virtual threads.
         @Override
         public boolean isShared(Thread thread) {
             String name = thread.getName();
             return name.startsWith("JRaft-")
+                    || name.matches("tamada-raft-(call|link-work)")
                     || name.startsWith("ForkJoinPool")
                     || name.contains("Poller");
         }

@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
@@ -48,11 +47,7 @@ final class Dialer {
                         "ZooKeeper",
                         "3.4",
                         0,
-                        new ZooKeeperVersions(
-                                () -> ensemble.servers(ATTEMPT_MAX),
-                                context == null
-                                        ? SocketFactory.getDefault()
-                                        : context.getSocketFactory()));
+                        new ZooKeeperVersions(() -> ensemble.servers(ATTEMPT_MAX), context));
         this.config = ZooKeeperSettings.clientConfig(tls);
     }
 

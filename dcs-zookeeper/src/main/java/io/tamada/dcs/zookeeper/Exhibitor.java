@@ -4,6 +4,7 @@ import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.UrlHost;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import java.net.InetSocketAddress;
@@ -59,7 +60,7 @@ final class Exhibitor implements EnsembleProvider {
 
     @Override
     public void start() {
-        polling = Thread.ofVirtual().name("exhibitor").start(this::poll);
+        polling = PlatformThreads.start("exhibitor", this::poll);
     }
 
     private void poll() {

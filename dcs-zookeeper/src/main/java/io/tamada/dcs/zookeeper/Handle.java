@@ -1,5 +1,6 @@
 package io.tamada.dcs.zookeeper;
 
+import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
@@ -43,7 +44,7 @@ final class Handle extends ZooKeeper {
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public void close() {
-        Thread.ofVirtual().name("zookeeper-close").start(cnxn::disconnect);
+        PlatformThreads.start("zookeeper-close", cnxn::disconnect);
     }
 
     @Override
@@ -54,9 +55,9 @@ final class Handle extends ZooKeeper {
 
     /// Ends the session, which deletes its keys.
     void endSession() {
-        Thread.ofVirtual()
-                .name("zookeeper-end")
-                .start(() -> {
+        PlatformThreads.start(
+                "zookeeper-end",
+                () -> {
                     try {
                         super.close();
                     } catch (InterruptedException _) {

@@ -2,6 +2,7 @@ package io.tamada.dcs.zookeeper;
 
 import io.tamada.dcs.KeyValueStore.Session;
 import io.tamada.dcs.KeyValueStore.SessionResult;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -30,8 +31,7 @@ final class LeaseSessions implements AutoCloseable {
         this.dialer = dialer;
         this.time = time;
         this.timer =
-                new ScheduledThreadPoolExecutor(
-                        1, Thread.ofPlatform().daemon().name("zookeeper-sessions").factory());
+                new ScheduledThreadPoolExecutor(1, PlatformThreads.factory("zookeeper-sessions"));
         timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }

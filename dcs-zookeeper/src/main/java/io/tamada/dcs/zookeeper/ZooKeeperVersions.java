@@ -4,16 +4,18 @@ import io.tamada.dcs.ServerVersion;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /// Asks the servers for their versions with `srvr`, the one command that is enabled by default.
-record ZooKeeperVersions(Supplier<List<InetSocketAddress>> servers, SocketFactory sockets)
+record ZooKeeperVersions(Supplier<List<InetSocketAddress>> servers, @Nullable SSLContext tls)
         implements ServerVersion.Query {
     private static final Pattern VERSION = Pattern.compile("Zookeeper version: ([0-9.]+)");
     private static final int TIMEOUT_MILLIS = 1000;
@@ -25,9 +27,8 @@ record ZooKeeperVersions(Supplier<List<InetSocketAddress>> servers, SocketFactor
             if (by.hasPassed()) {
                 break;
             }
-            try (Socket socket = sockets.createSocket()) {
-                socket.connect(server, TIMEOUT_MILLIS);
-                socket.setSoTimeout(TIMEOUT_MILLIS);
+            try (Socket plain = new Socket(Proxy.NO_PROXY);
+                    Socket socket = connect(plain, server)) {
                 socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
                 VERSION.matcher(
                                 new String(
@@ -40,5 +41,14 @@ record ZooKeeperVersions(Supplier<List<InetSocketAddress>> servers, SocketFactor
             }
         }
         return found;
+    }
+
+    private Socket connect(Socket plain, InetSocketAddress server) throws IOException {
+        plain.connect(server, TIMEOUT_MILLIS);
+        plain.setSoTimeout(TIMEOUT_MILLIS);
+        return tls == null
+                ? plain
+                : tls.getSocketFactory()
+                        .createSocket(plain, server.getHostString(), server.getPort(), true);
     }
 }

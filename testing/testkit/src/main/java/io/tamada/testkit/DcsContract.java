@@ -34,6 +34,7 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +47,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -884,6 +884,28 @@ public abstract class DcsContract {
         }
     }
 
+    /// The other tests of the contract have ended, or have not begun, while this one runs.
+    @Nested
+    @Execution(ExecutionMode.SAME_THREAD)
+    class Embedding {
+
+        @Test
+        void a_lease_is_renewed_while_all_carriers_and_the_common_pool_are_busy()
+                throws InterruptedException {
+            try (BusyJvm _ = BusyJvm.start()) {
+                DistributedConfigStore store = open(A);
+                store.watch(_ -> {});
+                LeaseGrant held = granted(acquire(store, A));
+                for (int round = 0; round < 3; round++) {
+                    held = granted(renew(store, held));
+                    write(store, member(A));
+                    assertThat(view(store).members()).containsKey(A);
+                }
+                applied(store.releaseLeader(held, by()));
+            }
+        }
+    }
+
     @Nested
     class Closing {
 
@@ -1036,7 +1058,7 @@ public abstract class DcsContract {
         private static final int CONTENDERS = 5;
 
         private void together(List<Callable<Void>> all) throws Exception {
-            try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            try (ExecutorService threads = PlatformThreads.pool("contender")) {
                 for (Future<Void> future : threads.invokeAll(all)) {
                     future.get();
                 }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -203,7 +204,7 @@ final class SegmentFiles {
     }
 
     private void create(long index, boolean continues) throws IOException {
-        Path path = directory.resolve(String.format("%020d", index) + SUFFIX);
+        Path path = directory.resolve(String.format(Locale.ROOT, "%020d", index) + SUFFIX);
         if (!segments.isEmpty() && segments.getLast().path().equals(path)) {
             segments.removeLast().close();
         }

@@ -1,5 +1,6 @@
 package io.tamada.dcs.raft.wire;
 
+import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,7 @@ public final class Caller implements AutoCloseable {
 
     private final Network network;
     private final ScheduledExecutorService timer;
+    private final Executor threads = PlatformThreads.pool("raft-connect");
     private final int connectMillis;
     private final long idleTimeoutNanos;
     private final Map<Address, Channel> channels = new ConcurrentHashMap<>();
@@ -218,7 +221,7 @@ public final class Caller implements AutoCloseable {
         synchronized void connect() {
             if (!connecting && !closed && !isOpen()) {
                 connecting = true;
-                Thread.ofVirtual().name("raft-connect").start(this::establish);
+                threads.execute(this::establish);
             }
         }
 

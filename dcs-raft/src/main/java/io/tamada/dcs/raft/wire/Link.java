@@ -1,5 +1,6 @@
 package io.tamada.dcs.raft.wire;
 
+import io.tamada.ha.port.PlatformThreads;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class Link implements Closeable {
 
     private static final int QUEUE_MAX = 4096;
-    private static final long STACK_BYTES = 256 * 1024;
 
     private final Socket plain;
     private final Socket socket;
@@ -65,16 +65,11 @@ final class Link implements Closeable {
     }
 
     void start(Receiver receiver) {
-        // Use two small platform threads that block in the kernel. Waking a virtual thread involves
-        // three more threads.
-        Thread writing = thread("raft-link-writer", () -> write(receiver));
+        Thread writing =
+                PlatformThreads.factory("raft-link-writer").newThread(() -> write(receiver));
         writer = writing;
         writing.start();
-        thread("raft-link-reader", () -> read(receiver)).start();
-    }
-
-    private static Thread thread(String name, Runnable work) {
-        return Thread.ofPlatform().daemon().name(name).stackSize(STACK_BYTES).unstarted(work);
+        PlatformThreads.start("raft-link-reader", () -> read(receiver));
     }
 
     /// Queues a frame.

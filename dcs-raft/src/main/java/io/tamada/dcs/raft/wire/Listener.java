@@ -1,6 +1,7 @@
 package io.tamada.dcs.raft.wire;
 
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.port.PlatformThreads;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.BindException;
@@ -127,7 +128,7 @@ public final class Listener implements AutoCloseable {
     }
 
     public void start() {
-        accepting = Thread.ofVirtual().name("raft-accept").start(this::acceptAll);
+        accepting = PlatformThreads.start("raft-accept", this::acceptAll);
     }
 
     private void acceptAll() {
@@ -135,8 +136,8 @@ public final class Listener implements AutoCloseable {
             try {
                 Socket socket = server.accept();
                 makeRoomFor(socket);
-                Thread.ofVirtual().name("raft-handshake").start(() -> authenticate(socket));
-            } catch (IOException e) {
+                PlatformThreads.start("raft-handshake", () -> authenticate(socket));
+            } catch (IOException | OutOfMemoryError e) {
                 if (!closed) {
                     LOG.log(
                             System.Logger.Level.WARNING,
@@ -173,8 +174,7 @@ public final class Listener implements AutoCloseable {
     }
 
     private void authenticate(Socket socket) {
-        Thread limit =
-                Thread.ofVirtual().name("raft-handshake-limit").start(() -> closeLater(socket));
+        Thread limit = PlatformThreads.start("raft-handshake-limit", () -> closeLater(socket));
         try {
             Link link = network.accept(socket);
             unauthenticated.remove(socket);

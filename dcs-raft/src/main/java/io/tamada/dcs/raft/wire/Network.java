@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
@@ -124,7 +125,7 @@ public final class Network {
         Protection now = protection;
         IOException rejection = null;
         for (Protection.Way way : now.ways()) {
-            Socket plain = new Socket();
+            Socket plain = new Socket(Proxy.NO_PROXY);
             try {
                 plain.connect(new InetSocketAddress(to.host(), to.port()), timeoutMillis);
                 Socket socket =

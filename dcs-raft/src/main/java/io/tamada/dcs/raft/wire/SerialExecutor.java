@@ -1,5 +1,6 @@
 package io.tamada.dcs.raft.wire;
 
+import io.tamada.ha.port.PlatformThreads;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -12,12 +13,12 @@ final class SerialExecutor implements Executor {
     /// More than a leader sends without waiting for responses.
     private static final int WAITING_MAX = 512;
 
-    private final String name;
+    private final Executor threads;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean working;
 
     SerialExecutor(String name) {
-        this.name = name;
+        this.threads = PlatformThreads.pool(name);
     }
 
     /// Queues a task without blocking.
@@ -31,7 +32,7 @@ final class SerialExecutor implements Executor {
         waiting.add(task);
         if (!working) {
             working = true;
-            Thread.ofVirtual().name(name).start(this::work);
+            threads.execute(this::work);
         }
     }
 

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
+import io.tamada.ha.port.PlatformThreads;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -25,8 +26,7 @@ public final class WireTimers implements RaftTimerFactory {
     /// Creates a scheduler that runs one task at a time on a daemon thread.
     public static ScheduledThreadPoolExecutor scheduler(String name) {
         ScheduledThreadPoolExecutor executor =
-                new ScheduledThreadPoolExecutor(
-                        1, task -> Thread.ofPlatform().daemon().name(name).unstarted(task));
+                new ScheduledThreadPoolExecutor(1, PlatformThreads.factory(name));
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         return executor;

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,22 @@ class SegmentFilesTest {
         expect(again, 1, last);
         append(again, 2);
         expect(again, 1, last + 2);
+        again.close();
+    }
+
+    @Test
+    void fileNamesDoNotDependOnTheLocale() throws IOException {
+        Locale before = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG"));
+        try {
+            SegmentFiles files = opened();
+            append(files, 1);
+            files.close();
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, before);
+        }
+        SegmentFiles again = opened();
+        expect(again, 1, 1);
         again.close();
     }
 
