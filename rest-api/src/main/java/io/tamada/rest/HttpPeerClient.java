@@ -9,6 +9,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.port.PeerClient;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
@@ -36,7 +37,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -77,8 +77,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     HttpPeerClient(PeerSettings settings, TimeSource time) throws IOException {
         this.time = time;
         nextWarmingNanos = new AtomicLong(time.nanos());
-        threads =
-                Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("peers-", 0).factory());
+        threads = PlatformThreads.pool("peers");
         client = new HttpLine(ClientTls.context(settings, time), CONNECT_TIMEOUT);
         Credentials credentials = settings.credentials();
         authorization = credentials == null ? null : credentials.header();
@@ -324,13 +323,11 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         // Patroni queries its server for this, and a hung one must not cost the primary a consent.
         return send(
                         builder(response.uri().toString(), "/patroni").GET(),
-                        by,
+                        by.within(by.remaining().dividedBy(2)),
                         Retry.NEVER,
                         exchanges)
                 .thenApply(status -> MemberIdentity.ofStatus(status.body()))
-                .exceptionally(_ -> MemberIdentity.UNKNOWN)
-                .completeOnTimeout(
-                        MemberIdentity.UNKNOWN, by.remaining().toNanos() / 2, TimeUnit.NANOSECONDS);
+                .exceptionally(_ -> MemberIdentity.UNKNOWN);
     }
 
     private static final class Misdirected extends RuntimeException {

@@ -6,6 +6,7 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Metric;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.rest.auth.AuthRateLimiter;
 import io.tamada.rest.auth.Authorization;
 import io.tamada.rest.auth.HostNames;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /// Serves a member's REST API until it is closed.
@@ -56,9 +56,7 @@ public final class RestServer implements AutoCloseable {
             throws IOException {
         this.node = node;
         this.settings = settings;
-        this.lookUps =
-                Executors.newThreadPerTaskExecutor(
-                        Thread.ofVirtual().name("rest-names-", 0).factory());
+        this.lookUps = PlatformThreads.pool("rest-names");
         this.names = new HostNames(node.time(), lookUps);
         this.rateLimiter = new AuthRateLimiter(node.time());
         this.routes = new Routes(node, settings, program);

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// One client's stream of server-sent events.
 ///
@@ -27,6 +28,9 @@ final class EventStream implements Response.Stream {
     private final HaNode node;
     private final Runnable ended;
 
+    /// Null once the thread may serve another connection.
+    private @Nullable Thread writer;
+
     /// @param ended called when the stream ends
     EventStream(HaNode node, Runnable ended) {
         this.node = node;
@@ -36,11 +40,11 @@ final class EventStream implements Response.Stream {
     @Override
     public void writeTo(Response.Sink out) throws IOException, InterruptedException {
         BlockingQueue<HaEvent> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
-        Thread writer = Thread.currentThread();
+        useWriter(Thread.currentThread());
         try (Subscription _ =
                 node.listen(event -> {
                     if (!waiting.offer(event)) {
-                        writer.interrupt();
+                        disconnect();
                     }
                 })) {
             out.write(GREETING);
@@ -49,7 +53,18 @@ final class EventStream implements Response.Stream {
                 out.write(event == null ? HEARTBEAT : EventText.of(event));
             }
         } finally {
+            useWriter(null);
             ended.run();
+        }
+    }
+
+    private synchronized void useWriter(@Nullable Thread thread) {
+        writer = thread;
+    }
+
+    private synchronized void disconnect() {
+        if (writer != null) {
+            writer.interrupt();
         }
     }
 }

@@ -11,6 +11,7 @@ import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
@@ -18,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -47,6 +48,7 @@ final class HealthSurvey {
             long atNanos) {}
 
     private final HaNode node;
+    private final Executor threads = PlatformThreads.pool("rest-survey");
     private final Function<HaStatus, MemberReport> own;
     private @Nullable CompletableFuture<Result> newest;
     private volatile @Nullable Result last;
@@ -85,7 +87,7 @@ final class HealthSurvey {
         if (newest == null
                 || newest.isCompletedExceptionally()
                 || (newest.isDone() && age(newest.resultNow()) >= VALID_NANOS)) {
-            newest = CompletableFuture.supplyAsync(this::judge, Thread::startVirtualThread);
+            newest = CompletableFuture.supplyAsync(this::judge, threads);
         }
         return newest;
     }
@@ -137,11 +139,9 @@ final class HealthSurvey {
     private List<MemberReport> ask(List<MemberStatus> members, String path) {
 
         List<Future<MemberReport>> replies;
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService calls = PlatformThreads.pool("rest-survey")) {
             replies =
-                    members.stream()
-                            .map(member -> threads.submit(() -> ask(member, path)))
-                            .toList();
+                    members.stream().map(member -> calls.submit(() -> ask(member, path))).toList();
         }
         return replies.stream()
                 .map(reply ->

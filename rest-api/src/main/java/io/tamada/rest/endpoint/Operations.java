@@ -1,6 +1,7 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.Timestamps;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.rest.http.MemoryPool;
 import io.tamada.rest.http.Request;
@@ -37,8 +38,7 @@ public final class Operations implements AutoCloseable {
     private final TimeSource time;
     private final int bytesMax;
     private final ExecutorService threads =
-            Executors.newThreadPerTaskExecutor(
-                    Thread.ofVirtual().name("rest-operation-", 0).factory());
+            Executors.newThreadPerTaskExecutor(PlatformThreads.factory("rest-operation"));
     private final Map<Long, Tracked> entries = new LinkedHashMap<>();
     private final MemoryPool bodies = new MemoryPool(BODIES_BYTES);
     private long last;

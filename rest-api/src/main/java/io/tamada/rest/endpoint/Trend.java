@@ -6,6 +6,7 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.port.PlatformThreads;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,7 +36,7 @@ public final class Trend implements AutoCloseable {
 
     public Trend(HaNode node) {
         this.node = node;
-        Thread _ = Thread.ofVirtual().name("rest-trend").start(this::follow);
+        Thread _ = PlatformThreads.start("rest-trend", this::follow);
     }
 
     private void follow() {

@@ -6,7 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /// An endpoint that may need megabytes or milliseconds for one response. It handles few requests at
-/// a time, which leaves heap and carrier threads for the HA loop.
+/// a time, which leaves heap and CPU time for the HA loop.
 final class Turns implements Endpoint {
 
     private static final int WAIT_SECONDS = 2;

@@ -1,5 +1,8 @@
 package io.tamada.rest.http;
 
+import io.tamada.dcs.tls.TlsManagers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -8,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLServerSocketFactory;
 
 /// Evaluates an OpenSSL cipher list over the cipher suites that Java supports.
 public final class CipherSuites {
@@ -29,11 +31,7 @@ public final class CipherSuites {
     /// @return empty if the list would also select nothing in OpenSSL
     public static List<String> selected(String text) {
         List<String> available =
-                Arrays.stream(
-                                ((SSLServerSocketFactory) SSLServerSocketFactory.getDefault())
-                                        .getSupportedCipherSuites())
-                        .filter(suite -> !suite.endsWith("_SCSV"))
-                        .toList();
+                Arrays.stream(supported()).filter(suite -> !suite.endsWith("_SCSV")).toList();
         List<String> rules = Stream.of(text.split("[:,;\\s]+")).filter(r -> !r.isEmpty()).toList();
         List<String> chosen = evaluate(rules, available);
         boolean nothing =
@@ -42,6 +40,17 @@ public final class CipherSuites {
                 ? chosen
                 : Stream.concat(available.stream().filter(CipherSuites::isOfTls13), chosen.stream())
                         .toList();
+    }
+
+    /// The listener does not use the default context, which an application can replace.
+    private static String[] supported() {
+        try {
+            return TlsManagers.context(null, TlsManagers.lenient(null))
+                    .getSupportedSSLParameters()
+                    .getCipherSuites();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// Returns whether a selection contains only TLS 1.3 suites.

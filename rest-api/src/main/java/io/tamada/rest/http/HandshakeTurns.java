@@ -4,8 +4,8 @@ import java.util.concurrent.Semaphore;
 
 /// Limits the number of TLS handshakes that compute at a time.
 ///
-/// A handshake takes milliseconds of CPU time, and virtual threads are not preempted. Hundreds of
-/// them would otherwise delay the threads that renew the leader lease.
+/// A handshake takes milliseconds of CPU time. Hundreds of them at once would delay the threads
+/// that renew the leader lease.
 final class HandshakeTurns {
 
     private static final int AT_ONCE_MAX = 2;

@@ -20,11 +20,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
-/// One client connection. Serves its requests in order on a dedicated virtual thread.
+/// One client connection. Each run serves one request.
 ///
-/// Between requests it is idle and can be closed from another thread. Every transfer runs under the
-/// [TransferGuard].
+/// Between requests it is idle, has no thread, and can be closed from any thread. Every transfer
+/// runs under the [TransferGuard].
 final class HttpConnection implements Runnable {
 
     private static final Logger LOG = System.getLogger(HttpConnection.class.getName());
@@ -39,10 +40,6 @@ final class HttpConnection implements Runnable {
     /// A body up to this size is sent with the headers in a single write.
     private static final int ONE_WRITE_MAX = 16 * 1024;
 
-    /// A connection whose next request is always ready never blocks. It gives up its carrier thread
-    /// after this many requests, because the HA loop runs on the same carriers.
-    private static final int YIELD_INTERVAL = 16;
-
     /// The first byte of a TLS handshake.
     private static final int TLS_RECORD = 0x16;
 
@@ -51,22 +48,27 @@ final class HttpConnection implements Runnable {
 
     private final HttpTransport listener;
     private final TransferGuard guard;
-    private final Socket tcp;
+    private final Workers workers;
+    private final ClientSocket tcp;
     private final InetSocketAddress client;
     private final AtomicLong idleSince;
 
     /// The socket that carries requests: [#tcp], or a TLS socket on top of it.
     private Socket socket;
 
+    /// Null until the client has sent data.
+    private @Nullable HttpInput input;
+
     private boolean certified;
 
-    HttpConnection(HttpTransport listener, TransferGuard guard, Socket tcp) {
+    HttpConnection(HttpTransport listener, TransferGuard guard, Workers workers, ClientSocket tcp) {
         this.listener = listener;
         this.guard = guard;
+        this.workers = workers;
         this.tcp = tcp;
         this.socket = tcp;
-        this.client = (InetSocketAddress) tcp.getRemoteSocketAddress();
-        this.idleSince = new AtomicLong(listener.nextIdleOrder());
+        this.client = tcp.getRemoteSocketAddress();
+        this.idleSince = new AtomicLong(listener.uptimeNanos());
     }
 
     /// Lower for a connection that has been idle for longer; highest during a request.
@@ -86,6 +88,7 @@ final class HttpConnection implements Runnable {
 
     /// Closes the connection at once. May be called from any thread.
     void abort() {
+        listener.forget(this);
         try {
             tcp.close();
         } catch (IOException e) {
@@ -93,42 +96,42 @@ final class HttpConnection implements Runnable {
         }
     }
 
+    /// Queues this connection for a thread as soon as the client has sent more.
+    void awaitRequest() throws IOException {
+        if ((input != null && input.hasBuffered())
+                || (socket instanceof SSLSocket && socket.getInputStream().available() > 0)) {
+            listener.queue(this);
+        } else {
+            tcp.whenReadable(this::requestArrived);
+        }
+    }
+
+    /// The connection has not been idle for long any more, although it may have to wait for a
+    /// thread.
+    private void requestArrived() {
+        idleSince.updateAndGet(since -> since == CLOSED ? CLOSED : listener.uptimeNanos());
+        workers.execute(this);
+    }
+
     @Override
     public void run() {
+        boolean open = false;
         try {
-            tcp.setTcpNoDelay(true);
-            tcp.setSoTimeout((int) HttpTransport.IDLE_MAX.toMillis());
-            SSLContext tls = listener.tls();
-            if (tls == null) {
-                serve(new HttpInput(tcp.getInputStream()));
-            } else {
-                serveTls(tls);
+            if (becomeBusy() && guard.guarded(this::serve) && becomeIdle()) {
+                awaitRequest();
+                open = true;
             }
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "connection from {0} ended: {1}", client, e);
         } finally {
-            abort();
-        }
-    }
-
-    @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not preempted
-    private void serve(HttpInput in) throws IOException {
-        boolean open = true;
-        for (long served = 1;
-                open
-                        && in.await()
-                        && (socket instanceof SSLSocket || listener.acceptsPlain())
-                        && becomeBusy();
-                served++) {
-            open = guard.guarded(() -> exchange(in)) && becomeIdle();
-            if (served % YIELD_INTERVAL == 0) {
-                Thread.yield();
+            if (!open) {
+                abort();
             }
         }
     }
 
     private boolean becomeIdle() {
-        idleSince.set(listener.nextIdleOrder());
+        idleSince.set(listener.uptimeNanos());
         return !listener.isClosing();
     }
 
@@ -136,34 +139,46 @@ final class HttpConnection implements Runnable {
         return idleSince.getAndSet(BUSY) != CLOSED;
     }
 
+    /// A TLS handshake and the first request are one transfer, which limits clients that send
+    /// nothing.
+    ///
+    /// @return whether another request may follow
+    private boolean serve() throws IOException {
+        if (input == null) {
+            input = open();
+        }
+        HttpInput in = input;
+        return in != null
+                && in.await()
+                && (socket instanceof SSLSocket || listener.acceptsPlain())
+                && exchange(in);
+    }
+
     /// TLS needs large buffers, so it starts only after the client has sent data.
-    private void serveTls(SSLContext context) throws IOException {
+    ///
+    /// @return null if the client has left or is refused
+    private @Nullable HttpInput open() throws IOException {
+        SSLContext context = listener.tls();
+        if (context == null) {
+            return new HttpInput(tcp.getInputStream());
+        }
         PushbackInputStream raw = new PushbackInputStream(tcp.getInputStream());
         int first = raw.read();
         if (first < 0) {
-            return;
+            return null;
         }
         raw.unread(first);
         if (first != TLS_RECORD && listener.acceptsPlain()) {
-            serve(new HttpInput(raw));
-            return;
-        }
-        if (!becomeBusy()) {
-            return;
+            return new HttpInput(raw);
         }
         // TLS reads this stream to its end before it would read from the socket itself.
-        HandshakeInput input = new HandshakeInput(raw, listener.handshakeTurns());
-        SSLSocket secure = (SSLSocket) context.getSocketFactory().createSocket(tcp, input, true);
+        HandshakeInput records = new HandshakeInput(raw, listener.handshakeTurns());
+        SSLSocket secure = (SSLSocket) context.getSocketFactory().createSocket(tcp, records, true);
         socket = secure;
-        HttpInput in = new HttpInput(secure.getInputStream());
-        // The handshake and the first request are one transfer, which limits clients that send
-        // nothing.
-        if (guard.guarded(() -> handshake(secure, input) && exchange(in)) && becomeIdle()) {
-            serve(in);
-        }
+        return handshake(secure, records) ? new HttpInput(secure.getInputStream()) : null;
     }
 
-    private boolean handshake(SSLSocket secure, HandshakeInput input) throws IOException {
+    private boolean handshake(SSLSocket secure, HandshakeInput records) throws IOException {
         RestSettings.Tls settings = listener.settings().tls();
         if (settings == null) {
             return false;
@@ -188,7 +203,7 @@ final class HttpConnection implements Runnable {
         try {
             secure.startHandshake();
         } finally {
-            input.endHandshake();
+            records.endHandshake();
         }
         try {
             certified = secure.getSession().getPeerCertificates().length > 0;

@@ -31,6 +31,11 @@ final class HttpInput {
         this.in = in;
     }
 
+    /// Whether bytes have been received and not yet consumed.
+    boolean hasBuffered() {
+        return start < end;
+    }
+
     /// Waits for a byte, and leaves it unread.
     ///
     /// @return false at the end of the input

@@ -1,13 +1,18 @@
 package io.tamada.rest.http;
 
+import io.tamada.ha.port.PlatformThreads;
+import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
+import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -27,7 +28,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// The HTTP listener. Accepts connections and limits their number.
+/// The HTTP listener. Accepts connections and limits their number. One thread watches them all, and
+/// passes those with a request to the [Workers].
 ///
 /// The JDK's HTTP server is not used because it never responds to a request whose lines end with a
 /// bare LF. Health checks written for Patroni send such requests.
@@ -56,19 +58,32 @@ public final class HttpTransport implements AutoCloseable {
 
     private static final Duration ACCEPT_RETRY = Duration.ofMillis(100);
 
-    private final ServerSocket server;
+    /// The connections that are accepted before the others get attention again.
+    private static final int ACCEPTS_MAX = 64;
+
+    /// The shortest interval between two searches for expired connections.
+    private static final Duration SWEEP_MIN = Duration.ofSeconds(1);
+
+    private final ServerSocketChannel server;
+    private final InetSocketAddress address;
+    private final Selector selector;
     private final @Nullable SSLContext tls;
     private final BooleanSupplier tlsOptional;
     private final TimeSource time;
-    private final ExecutorService threads;
+    private final Workers workers = new Workers(PlatformThreads.factory("rest"));
     private final TransferGuard guard;
     private final KeepAliveLimiter keepAliveLimiter;
-    private final Thread acceptor;
+
     private final long connectionsMax = Long.getLong(CONNECTIONS_PROPERTY, connectionsMax());
     private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
     private final MemoryPool responses = new MemoryPool(RESPONSES_BYTES);
     private final HandshakeTurns handshakeTurns = new HandshakeTurns();
-    private final AtomicLong idleOrder = new AtomicLong();
+    private final TimeSource socketTime = new SystemTime();
+    private final long startedNanos = socketTime.nanos();
+
+    /// Used only by the selecting thread.
+    private boolean acceptFails;
+
     private volatile Function<Request, Response> answers;
     private volatile RestSettings settings;
     private volatile boolean closing;
@@ -92,15 +107,26 @@ public final class HttpTransport implements AutoCloseable {
         this.tlsOptional = tlsOptional;
         this.time = time;
         this.keepAliveLimiter = new KeepAliveLimiter(time, IDLE_MAX);
-        InetSocketAddress address = settings.listen().toBind();
-        if (address.isUnresolved()) {
+        InetSocketAddress wanted = settings.listen().toBind();
+        if (wanted.isUnresolved()) {
             throw new UnresolvedAddressException();
         }
-        server = new ServerSocket(address.getPort(), settings.backlog(), address.getAddress());
+        server = ServerSocketChannel.open();
+        try {
+            server.socket().bind(wanted, settings.backlog());
+            server.configureBlocking(false);
+            selector = Selector.open();
+        } catch (IOException e) {
+            server.close();
+            throw e;
+        }
+        address = new InetSocketAddress(wanted.getAddress(), server.socket().getLocalPort());
         guard = new TransferGuard(Duration.ofSeconds(settings.limits().transferSecondsMax()));
-        threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("rest-", 0).factory());
-        acceptor = Thread.ofPlatform().name("rest-listener").unstarted(this::acceptAll);
-        acceptor.start();
+        server.register(selector, SelectionKey.OP_ACCEPT);
+        Thread selecting = PlatformThreads.factory("rest-listener").newThread(this::select);
+        // A server keeps the JVM alive until it is closed.
+        selecting.setDaemon(false);
+        selecting.start();
     }
 
     /// Each connection uses a file descriptor, so the limit depends on the open file limit.
@@ -119,40 +145,86 @@ public final class HttpTransport implements AutoCloseable {
         }
     }
 
-    private void acceptAll() {
-        boolean failing = false;
-        while (!closing) {
+    private void select() {
+        long sweepAt = 0;
+        while (selector.isOpen()) {
             try {
-                admit(server.accept());
-                failing = false;
-            } catch (IOException | RejectedExecutionException e) {
-                if (!closing) {
-                    // Usually the process has no file descriptor left.
-                    LOG.log(
-                            failing ? Level.DEBUG : Level.WARNING,
-                            "could not accept a connection: {0}",
-                            e.toString());
-                    failing = true;
-                    LockSupport.parkNanos(ACCEPT_RETRY.toNanos());
+                if (uptimeNanos() >= sweepAt) {
+                    sweepAt = closeExpired();
                 }
+                long wait =
+                        workers.supervise(uptimeNanos())
+                                ? Workers.STALL.toNanos()
+                                : sweepAt - uptimeNanos();
+                selector.select(this::ready, Math.max(0, TimeUnit.NANOSECONDS.toMillis(wait)) + 1);
+            } catch (IOException | RuntimeException e) {
+                pauseAfter(e);
             }
         }
     }
 
-    private void admit(Socket socket) throws IOException {
-        if (connections.size() >= connectionsMax && !closeLongestIdle()) {
-            socket.close();
+    private void ready(SelectionKey key) {
+        if (key.attachment() instanceof ClientSocket socket) {
+            socket.ready();
             return;
         }
-        HttpConnection connection = new HttpConnection(this, guard, socket);
-        connections.add(connection);
-        threads.execute(() -> {
-            try {
-                connection.run();
-            } finally {
-                connections.remove(connection);
+        try {
+            for (int i = 0; i < ACCEPTS_MAX; i++) {
+                SocketChannel channel = server.accept();
+                if (channel == null) {
+                    break;
+                }
+                acceptFails = false;
+                admit(channel);
             }
-        });
+        } catch (IOException e) {
+            // Usually the process has no file descriptor left.
+            pauseAfter(e);
+        }
+    }
+
+    private void pauseAfter(Exception failure) {
+        if (!closing) {
+            LOG.log(
+                    acceptFails ? Level.DEBUG : Level.WARNING,
+                    "could not accept a connection: {0}",
+                    failure.toString());
+            acceptFails = true;
+            LockSupport.parkNanos(ACCEPT_RETRY.toNanos());
+        }
+    }
+
+    private void admit(SocketChannel channel) throws IOException {
+        if (connections.size() >= connectionsMax && !closeLongestIdle()) {
+            channel.close();
+            return;
+        }
+        try {
+            ClientSocket socket = ClientSocket.of(channel, selector, workers::blocks);
+            HttpConnection connection = new HttpConnection(this, guard, workers, socket);
+            connections.add(connection);
+            connection.awaitRequest();
+        } catch (IOException | ClosedSelectorException e) {
+            LOG.log(Level.DEBUG, "a new connection ended: {0}", e);
+            channel.close();
+        }
+    }
+
+    /// Closes the connections that have been idle for too long.
+    ///
+    /// @return the uptime at which the next one may have been
+    private long closeExpired() {
+        long now = uptimeNanos();
+        long oldest = now;
+        for (HttpConnection each : connections) {
+            long since = each.idleSince();
+            if (since > now - IDLE_MAX.toNanos()) {
+                oldest = Math.min(oldest, since);
+            } else {
+                boolean _ = each.closeIfIdle();
+            }
+        }
+        return Math.max(oldest + IDLE_MAX.toNanos(), now + SWEEP_MIN.toNanos());
     }
 
     private boolean closeLongestIdle() {
@@ -162,11 +234,18 @@ public final class HttpTransport implements AutoCloseable {
                 longest = each;
             }
         }
-        if (longest == null || !longest.closeIfIdle()) {
-            return false;
-        }
-        connections.remove(longest);
-        return true;
+        return longest != null && longest.closeIfIdle();
+    }
+
+    /// Queues a connection whose next request has already been received.
+    void queue(HttpConnection connection) {
+        workers.execute(connection);
+        // The selecting thread supervises the queue.
+        selector.wakeup();
+    }
+
+    void forget(HttpConnection connection) {
+        connections.remove(connection);
     }
 
     /// Applies new settings and a new handler to subsequent requests.
@@ -176,7 +255,7 @@ public final class HttpTransport implements AutoCloseable {
     }
 
     public InetSocketAddress address() {
-        return (InetSocketAddress) server.getLocalSocketAddress();
+        return address;
     }
 
     Response answer(Request request) {
@@ -207,9 +286,9 @@ public final class HttpTransport implements AutoCloseable {
         return time.wall();
     }
 
-    /// A number that orders connections by when they became idle.
-    long nextIdleOrder() {
-        return idleOrder.incrementAndGet();
+    /// The clock of idle connections, which is never negative.
+    long uptimeNanos() {
+        return socketTime.nanos() - startedNanos;
     }
 
     boolean isClosing() {
@@ -226,23 +305,14 @@ public final class HttpTransport implements AutoCloseable {
     @Override
     public void close() {
         closing = true;
-        try {
+        try (selector) {
             server.close();
-            // The port is free only when the acceptor has left its system call.
-            boolean _ = acceptor.join(STOP_MAX);
+            selector.wakeup();
             connections.forEach(HttpConnection::closeIfIdle);
-            threads.shutdown();
-            if (!threads.awaitTermination(STOP_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-                threads.shutdownNow();
-                boolean _ =
-                        threads.awaitTermination(RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
-            }
+            workers.close(STOP_MAX, RESPONSE_MAX);
         } catch (IOException e) {
             LOG.log(Level.WARNING, "could not close the REST API socket: {0}", e);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         } finally {
-            threads.shutdownNow();
             connections.forEach(HttpConnection::abort);
             guard.close();
         }

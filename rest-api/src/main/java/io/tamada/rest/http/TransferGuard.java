@@ -1,5 +1,6 @@
 package io.tamada.rest.http;
 
+import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -13,8 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 /// does not read. Each transfer holds about 50 kB of buffers, so their number is limited, and the
 /// oldest is aborted when the limit is exceeded. Normal transfers take milliseconds.
 ///
-/// Each transfer has its own thread, and interrupting a thread that is blocked on a socket closes
-/// the socket. The time spent handling the request is not counted: a restart can take minutes.
+/// Each transfer has its own thread, and interrupting a thread that waits for a [ClientSocket]
+/// closes it. The time spent handling the request is not counted: a restart can take minutes.
 public final class TransferGuard implements AutoCloseable {
 
     private static final Duration TICK = Duration.ofMillis(500);
@@ -45,8 +46,7 @@ public final class TransferGuard implements AutoCloseable {
 
     TransferGuard(Duration limit) {
         this.limitTicks = limit.dividedBy(TICK) + 1;
-        this.watcher =
-                Thread.ofPlatform().daemon().name("rest-transfer-guard").unstarted(this::watch);
+        this.watcher = PlatformThreads.factory("rest-transfer-guard").newThread(this::watch);
         watcher.start();
     }
 
@@ -74,7 +74,7 @@ public final class TransferGuard implements AutoCloseable {
             }
             return body.run() && transfer.end();
         } finally {
-            transfer.end();
+            transfer.finish();
             CURRENT.remove();
             running.remove(transfer);
         }
@@ -160,6 +160,12 @@ public final class TransferGuard implements AutoCloseable {
             return at == IDLE || (at != FIRED && ended(at, IDLE));
         }
 
+        /// Ends the last transfer. No interrupt follows, so the thread can serve another
+        /// connection.
+        synchronized void finish() {
+            boolean _ = end();
+        }
+
         private boolean ended(long at, long how) {
             boolean first = deadline.compareAndSet(at, how);
             if (first) {
@@ -180,7 +186,7 @@ public final class TransferGuard implements AutoCloseable {
             fire(deadline.get());
         }
 
-        private void fire(long at) {
+        private synchronized void fire(long at) {
             if (at != IDLE && at != FIRED && ended(at, FIRED)) {
                 thread.interrupt();
             }

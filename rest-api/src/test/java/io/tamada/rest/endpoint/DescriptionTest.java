@@ -70,6 +70,7 @@ class DescriptionTest {
             | Idle connection timeout | 30 s |
             | Connections | 2048, or fewer if the open file limit is low. At the limit, a new connection replaces the one idle for longest |
             | Requests being received or responses being sent | 256. At the limit, the oldest connection is closed |
+            | Threads | 768. An idle connection has none, and a request that does not block shares eight with the others |
 
             The following limits apply to all clients together. A request beyond them is not executed, and gets 503 with `Retry-After`.
             Health checks, `/patroni` and `/failsafe` are exempt, unless the request or response body exceeds 16 kB.

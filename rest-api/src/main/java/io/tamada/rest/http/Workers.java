@@ -1,0 +1,155 @@
+package io.tamada.rest.http;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The threads that serve requests, in the order of their arrival.
+///
+/// Only a few requests have a turn at a time, so a flood of them takes few threads, and leaves CPU
+/// time for the HA loop. A request that blocks keeps its thread and loses its turn.
+final class Workers {
+
+    static final int TURNS = 8;
+
+    /// More than the limits on transfers, handlers and streams let block together.
+    static final int THREADS_MAX = 768;
+
+    /// If no queued request gets a turn for this long, those that have one count as blocked.
+    static final Duration STALL = Duration.ofMillis(10);
+
+    /// Longer than the usual interval of health checks.
+    private static final long IDLE_SECONDS = 30;
+
+    /// The request that a thread serves.
+    private static final class Worker {
+        private @Nullable Runnable request;
+    }
+
+    private static final ThreadLocal<Worker> CURRENT = new ThreadLocal<>();
+
+    private final ExecutorService threads;
+    private final Queue<Runnable> queued = new ArrayDeque<>();
+    private final Set<Worker> withTurn = new HashSet<>();
+    private int working;
+    private boolean progressed;
+    private long progressNanos;
+
+    Workers(ThreadFactory factory) {
+        threads =
+                new ThreadPoolExecutor(
+                        0,
+                        Integer.MAX_VALUE,
+                        IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new SynchronousQueue<>(),
+                        factory);
+    }
+
+    /// Queues a request. A connection has at most one, which limits the queue.
+    synchronized void execute(Runnable request) {
+        queued.add(request);
+        dispatch();
+    }
+
+    /// Passes on the turn of the current thread, which is about to wait for its client.
+    synchronized void blocks() {
+        if (withTurn.remove(CURRENT.get())) {
+            dispatch();
+        }
+    }
+
+    /// Passes on the turns of handlers that block.
+    ///
+    /// @return whether requests are queued, so that this must be called again after [#STALL]
+    synchronized boolean supervise(long nowNanos) {
+        if (!progressed && !queued.isEmpty() && nowNanos - progressNanos >= STALL.toNanos()) {
+            withTurn.clear();
+            dispatch();
+            progressed = true;
+        }
+        if (progressed || queued.isEmpty()) {
+            progressed = false;
+            progressNanos = nowNanos;
+        }
+        return !queued.isEmpty();
+    }
+
+    private void dispatch() {
+        while (!queued.isEmpty() && withTurn.size() < TURNS && working < THREADS_MAX) {
+            Worker worker = new Worker();
+            try {
+                threads.execute(() -> work(worker));
+            } catch (OutOfMemoryError | RejectedExecutionException _) {
+                // Closed, or the operating system refuses another thread: wait for a free one.
+                return;
+            }
+            working++;
+            assign(worker);
+        }
+    }
+
+    private void assign(Worker worker) {
+        worker.request = queued.remove();
+        withTurn.add(worker);
+        progressed = true;
+    }
+
+    private void work(Worker worker) {
+        CURRENT.set(worker);
+        try {
+            for (Runnable request = next(worker); request != null; request = next(worker)) {
+                request.run();
+                // An interrupt was meant for that request.
+                boolean _ = Thread.interrupted();
+            }
+        } finally {
+            CURRENT.remove();
+            leave(worker);
+        }
+    }
+
+    /// @return null if nothing is queued or all turns are taken
+    private synchronized @Nullable Runnable next(Worker worker) {
+        if (worker.request == null) {
+            withTurn.remove(worker);
+            if (!queued.isEmpty() && withTurn.size() < TURNS) {
+                assign(worker);
+            }
+        }
+        Runnable request = worker.request;
+        worker.request = null;
+        return request;
+    }
+
+    private synchronized void leave(Worker worker) {
+        working--;
+        withTurn.remove(worker);
+    }
+
+    /// Lets the requests in progress end, and interrupts those that take longer.
+    ///
+    /// @param afterInterrupt how long to wait for those
+    void close(Duration beforeInterrupt, Duration afterInterrupt) {
+        threads.shutdown();
+        try {
+            if (!threads.awaitTermination(beforeInterrupt.toMillis(), TimeUnit.MILLISECONDS)) {
+                threads.shutdownNow();
+                boolean _ =
+                        threads.awaitTermination(afterInterrupt.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException _) {
+            threads.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+    }
+}
