@@ -1,5 +1,6 @@
 package io.tamada.pg.guard;
 
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.pg.process.CommandRunner;
 import java.io.BufferedReader;
 import java.io.File;
@@ -54,9 +55,9 @@ final class GuardProcess {
     private static boolean saysReady(Process process, Path program)
             throws IOException, InterruptedException {
         CompletableFuture<String> line = new CompletableFuture<>();
-        Thread.ofVirtual()
-                .name("lease-guard-ready")
-                .start(() -> {
+        PlatformThreads.start(
+                "lease-guard-ready",
+                () -> {
                     try (BufferedReader said = process.inputReader()) {
                         line.complete(String.valueOf(said.readLine()));
                     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.tamada.pg.guard;
 
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
@@ -44,6 +45,10 @@ public final class LeaseGuard implements Watchdog {
 
     private volatile String problem = "";
     private volatile @Nullable Process process;
+
+    /// Waits for [#process], and ends with it.
+    private volatile @Nullable Thread supervisor;
+
     private volatile boolean closed;
     private volatile long startedNanos;
 
@@ -136,7 +141,7 @@ public final class LeaseGuard implements Watchdog {
                 published.succeed(generation);
                 process = started;
                 startedNanos = generation;
-                var _ = started.onExit().thenRun(this::replace);
+                supervisor = PlatformThreads.start("lease-guard", () -> supervise(started));
                 problem = "";
                 return true;
             } catch (IOException e) {
@@ -146,24 +151,30 @@ public final class LeaseGuard implements Watchdog {
         }
     }
 
-    /// Restarts a guard that exited unexpectedly.
-    private void replace() {
-        if (closed) {
-            return;
+    /// Restarts a guard that exits unexpectedly.
+    private void supervise(Process guard) {
+        try {
+            if (!closed) {
+                int _ = guard.waitFor();
+            }
+            if (!closed) {
+                PlatformThreads.start("lease-guard-restart", this::replace);
+            }
+        } catch (InterruptedException _) {
+            // Closed.
         }
+    }
+
+    private void replace() {
         LOG.log(System.Logger.Level.WARNING, "The lease guard exited unexpectedly: restarting it");
-        Thread.ofVirtual()
-                .name("lease-guard-restart")
-                .start(() -> {
-                    try {
-                        if (time.nanos() - startedNanos < RESTART_PAUSE.toNanos()) {
-                            Thread.sleep(RESTART_PAUSE);
-                        }
-                        var _ = ensureRunning();
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        try {
+            if (time.nanos() - startedNanos < RESTART_PAUSE.toNanos()) {
+                Thread.sleep(RESTART_PAUSE);
+            }
+            var _ = ensureRunning();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void warn(String reason) {
@@ -265,10 +276,11 @@ public final class LeaseGuard implements Watchdog {
         return mode != Mode.REQUIRED || (now != null && now.isAlive());
     }
 
+    /// The application's threads call this, so it avoids the lock of [Process#isAlive].
     @Override
     public boolean isFencing() {
-        Process now = process;
-        return now != null && now.isAlive();
+        Thread waiting = supervisor;
+        return waiting != null && waiting.isAlive();
     }
 
     /// Releases this object's resources. An armed guard keeps running and stops the server when the
@@ -276,6 +288,10 @@ public final class LeaseGuard implements Watchdog {
     @Override
     public synchronized void close() {
         closed = true;
+        Thread waiting = supervisor;
+        if (waiting != null) {
+            waiting.interrupt();
+        }
         GuardFile published = file;
         if (published != null) {
             published.close(!armed);

@@ -4,6 +4,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.policy.LeaseMargins;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.time.TimeSource;
@@ -37,7 +38,7 @@ public final class MachineWatchdog implements Watchdog {
     /// [WatchdogSettings] cannot tell the default margin from the same number in a user's file.
     private boolean marginIsWritten;
 
-    private @Nullable WatchdogDevice device;
+    private volatile @Nullable WatchdogDevice device;
     private Duration ttl = Duration.ZERO;
     private boolean wanted;
     private int counting;
@@ -166,11 +167,7 @@ public final class MachineWatchdog implements Watchdog {
             check(counting, timetable.longest(), settings);
             feed(opened);
             keepaliveAtNanos = time.nanos() + WatchdogTimetable.untilKeepalive(left());
-            // A virtual thread would have to wait for a carrier.
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("watchdog-keepalive")
-                    .start(() -> keepFeeding(opened));
+            PlatformThreads.start("watchdog-keepalive", () -> keepFeeding(opened));
             failed = false;
             problem = "";
             LOG.log(
@@ -380,8 +377,9 @@ public final class MachineWatchdog implements Watchdog {
     }
 
     @Override
-    public synchronized boolean isFencing() {
-        return device != null && device.outlivesAgent();
+    public boolean isFencing() {
+        WatchdogDevice open = device;
+        return open != null && open.outlivesAgent();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tamada.pg.health;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -25,7 +26,7 @@ final class ServedCertificate implements X509TrustManager {
     static X509Certificate of(ServerAddress address) throws IOException, GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {new ServedCertificate()}, null);
-        try (Socket socket = new Socket()) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(
                     new InetSocketAddress(address.host(), address.firstPort()), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);

@@ -70,7 +70,7 @@ public final class StorageProbe implements AutoCloseable {
             Runnable changed,
             Job.Work upkeep) {
         time = background.time();
-        job = background.blockingJob("storage-probe");
+        job = background.job("storage-probe");
         this.memory = memory;
         this.data = data;
         this.detachment = detachment;

@@ -2,6 +2,7 @@ package io.tamada.pg.process;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -11,8 +12,6 @@ import java.util.stream.Stream;
 /// failing would otherwise look like one that finds nothing, so it raises an alarm.
 public final class Background implements AutoCloseable {
     public static final AlarmCode CHECK_FAILED = AlarmCode.warning("check_failed");
-
-    private static final long STACK_BYTES = 128 * 1024;
 
     private final TimeSource time;
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
@@ -27,21 +26,14 @@ public final class Background implements AutoCloseable {
 
     /// @param name names its thread, and the job in an alarm
     public Job job(String name) {
-        return added(name, Thread.ofVirtual());
-    }
-
-    /// Returns a job whose system calls may never return, as on a failed disk.
-    public Job blockingJob(String name) {
-        return added(name, Thread.ofPlatform().daemon().stackSize(STACK_BYTES));
-    }
-
-    private Job added(String name, Thread.Builder threads) {
-        Job job = new Job(name, threads.name(name).factory(), time);
+        Job job = new Job(name, PlatformThreads.factory(name), time);
         jobs.add(job);
         return job;
     }
 
+    /// Called in every HA cycle, so it also retries the jobs that got no thread.
     public List<Problem> problems() {
+        jobs.forEach(Job::startPending);
         return jobs.stream()
                 .flatMap(job -> Stream.ofNullable(job.failure()))
                 .map(failure ->

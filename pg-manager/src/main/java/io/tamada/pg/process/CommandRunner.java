@@ -1,6 +1,7 @@
 package io.tamada.pg.process;
 
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -224,17 +225,14 @@ public final class CommandRunner {
         private final Thread reader;
 
         Output(InputStream stream, @Nullable Consumer<String> lines) {
-            reader = Thread.ofVirtual().start(() -> read(stream, lines));
+            reader = PlatformThreads.start("command-output", () -> read(stream, lines));
         }
 
-        /// A daemon may keep this stream open for good, which would occupy the carrier of a virtual
-        /// thread.
         Output(InputStream stream, ScriptLog log) {
             reader =
-                    Thread.ofPlatform()
-                            .daemon()
-                            .name("script-output")
-                            .start(() -> {
+                    PlatformThreads.start(
+                            "script-output",
+                            () -> {
                                 read(stream, log);
                                 log.end();
                             });

@@ -1,5 +1,6 @@
 package io.tamada.pg.process;
 
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ public final class DataWriters {
             throws IOException, InterruptedException {
         checked.verify();
         CountDownLatch ended = new CountDownLatch(1);
-        Thread.ofVirtual().name("watch-directories").start(() -> watch(checked, ended));
+        PlatformThreads.start("watch-directories", () -> watch(checked, ended));
         try {
             CommandResult result = run(command);
             checked.verify();

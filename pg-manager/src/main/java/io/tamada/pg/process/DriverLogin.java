@@ -23,6 +23,7 @@ public final class DriverLogin {
         }
         login.putIfAbsent("sslrootcert", LibpqDefaults.inHome(".postgresql/root.crt").toString());
         PemSocketFactory.useFor(login);
+        TcpSocketFactory.useFor(login);
         return ZoneAliases.untilAccepted(() -> open(url, login));
     }
 

@@ -1,18 +1,15 @@
 package io.tamada.pg.process;
 
+import io.tamada.ha.port.PlatformThreads;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Reports the exit of a process that need not be a child of the agent. Uses a pidfd where
 /// available, and otherwise polls ten times per second.
-///
-/// Each watch has a small platform thread, because it blocks in the kernel, where a virtual thread
-/// would pin its carrier.
 public final class ExitWatch implements AutoCloseable {
 
     private static final Duration ROUND = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(100);
-    private static final long STACK_BYTES = 128 * 1024;
 
     private final OsProcess process;
     private final Runnable onExit;
@@ -27,11 +24,7 @@ public final class ExitWatch implements AutoCloseable {
     /// already exited.
     public static ExitWatch on(OsProcess process, Runnable onExit) {
         ExitWatch watch = new ExitWatch(process, onExit);
-        Thread.ofPlatform()
-                .daemon()
-                .name("exit-watch-" + process.pid())
-                .stackSize(STACK_BYTES)
-                .start(watch::await);
+        PlatformThreads.start("exit-watch-" + process.pid(), watch::await);
         return watch;
     }
 

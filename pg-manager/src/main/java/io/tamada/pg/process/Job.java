@@ -6,6 +6,7 @@ import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ public final class Job {
     private @Nullable Attempt next;
     private @Nullable Failure failure;
     private Deadline due;
-    private boolean closed;
+    private final CountDownLatch closing = new CountDownLatch(1);
 
     Job(String name, ThreadFactory threads, TimeSource time) {
         this.name = name;
@@ -61,12 +62,16 @@ public final class Job {
         due = Deadline.after(time, Duration.ZERO);
     }
 
+    private boolean isClosed() {
+        return closing.getCount() == 0;
+    }
+
     public synchronized boolean isRunning() {
         return thread != null;
     }
 
     public synchronized boolean isDue() {
-        return thread == null && !closed && due.hasPassed();
+        return thread == null && !isClosed() && due.hasPassed();
     }
 
     public synchronized void dueIn(Duration delay) {
@@ -121,10 +126,20 @@ public final class Job {
 
     private void begin(Attempt step) {
         next = step;
-        if (thread == null && !closed) {
+        startPending();
+    }
+
+    /// Starts the work that is waiting for a thread.
+    synchronized void startPending() {
+        if (thread == null && next != null && !isClosed()) {
             Thread started = threads.newThread(this::work);
-            started.start();
-            thread = started;
+            try {
+                started.start();
+                thread = started;
+            } catch (OutOfMemoryError e) {
+                // The operating system refuses another thread. The HA cycle must go on.
+                postpone(failed(e));
+            }
         }
     }
 
@@ -134,7 +149,7 @@ public final class Job {
             while (step != null) {
                 Duration pause = step.run();
                 if (pause != null) {
-                    Thread.sleep(pause);
+                    boolean _ = closing.await(pause.toNanos(), TimeUnit.NANOSECONDS);
                 }
                 step = take(pause == null ? null : step);
             }
@@ -145,7 +160,7 @@ public final class Job {
 
     /// @return null if the thread ends
     private synchronized @Nullable Attempt take(@Nullable Attempt again) {
-        Attempt step = closed ? null : next != null ? next : again;
+        Attempt step = isClosed() ? null : next != null ? next : again;
         next = null;
         if (step == null) {
             ended();
@@ -172,7 +187,7 @@ public final class Job {
                         before == null ? 1 : before.count() + 1,
                         Deadline.after(time, ALARM_LASTS));
         failure = now;
-        if (!closed && (before == null || !before.text().equals(text))) {
+        if (!isClosed() && (before == null || !before.text().equals(text))) {
             boolean expected = e instanceof IOException || e instanceof SQLException;
             LOG.log(System.Logger.Level.WARNING, "Will retry: " + text, expected ? null : e);
         }
@@ -207,13 +222,13 @@ public final class Job {
 
     /// Ends the job, with the run in progress.
     public synchronized void interrupt() {
-        closed = true;
+        closing.countDown();
         if (thread != null) {
             thread.interrupt();
         }
     }
 
     synchronized void close() {
-        closed = true;
+        closing.countDown();
     }
 }

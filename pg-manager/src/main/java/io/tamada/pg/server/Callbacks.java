@@ -3,6 +3,7 @@ package io.tamada.pg.server;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.settings.ServerSettings;
@@ -109,9 +110,12 @@ public final class Callbacks {
                 busy = true;
                 // Start it before returning: the agent calls on_stop just before it exits.
                 Running first = next();
-                Thread.ofVirtual()
-                        .name("callback-" + call.event().text())
-                        .start(() -> runFrom(first));
+                try {
+                    PlatformThreads.start("callback-" + call.event().text(), () -> runFrom(first));
+                } catch (OutOfMemoryError _) {
+                    // The operating system refuses another thread, so the callback runs unobserved.
+                    busy = false;
+                }
             }
         }
 

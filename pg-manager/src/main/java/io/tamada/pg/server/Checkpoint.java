@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -57,9 +58,7 @@ public final class Checkpoint {
         // Use a separate thread, because a driver call cannot be interrupted.
         AtomicBoolean done = new AtomicBoolean();
         Thread worker =
-                Thread.ofVirtual()
-                        .name("checkpoint")
-                        .start(() -> done.set(execute(connection, statement)));
+                PlatformThreads.start("checkpoint", () -> done.set(execute(connection, statement)));
         try {
             while (!worker.join(POLL)) {
                 if (System.nanoTime() - end >= 0 || giveUp.getAsBoolean()) {
@@ -69,7 +68,7 @@ public final class Checkpoint {
             return done.get();
         } finally {
             if (worker.isAlive()) {
-                Thread.ofVirtual().name("checkpoint-cancel").start(() -> cancel(connection));
+                PlatformThreads.start("checkpoint-cancel", () -> cancel(connection));
             }
         }
     }

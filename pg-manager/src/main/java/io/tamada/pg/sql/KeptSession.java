@@ -1,11 +1,13 @@
 package io.tamada.pg.sql;
 
+import io.tamada.ha.port.PlatformThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +38,7 @@ public final class KeptSession implements AutoCloseable {
     }
 
     private final Opener opener;
+    private final Executor threads = PlatformThreads.pool("kept-session");
     private final Semaphore turn = new Semaphore(1, true);
     private volatile @Nullable Connection connection;
     private volatile boolean usesWalSender;
@@ -76,7 +79,7 @@ public final class KeptSession implements AutoCloseable {
                             turn.release();
                         }
                     });
-            Thread.ofVirtual().name("kept-session").start(task);
+            threads.execute(task);
             return task.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new SQLTimeoutException("timed out waiting for a response", e);

@@ -1,5 +1,6 @@
 package io.tamada.pg.sql;
 
+import io.tamada.ha.port.PlatformThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -92,11 +93,9 @@ final class PendingLogins {
     private CompletableFuture<Connection> begin(Kind kind, Login login, Duration atMost) {
         CompletableFuture<Connection> attempt = new CompletableFuture<>();
         long begun = System.nanoTime();
-        // A name lookup blocks its thread.
-        Thread.ofPlatform()
-                .daemon()
-                .name("login")
-                .start(() -> {
+        PlatformThreads.start(
+                "login",
+                () -> {
                     try {
                         Connection connection = login.open(atMost);
                         succeeded(kind);

@@ -5,6 +5,7 @@ import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -44,6 +46,7 @@ public final class ControlFile {
     private volatile @Nullable Read last;
     private volatile @Nullable ControlBytes beforeShutdown;
     private volatile @Nullable Decoded decoded;
+    private final Executor threads = PlatformThreads.pool("pg_controldata");
     private @Nullable Run running;
 
     private record Run(ByteBuffer bytes, FutureTask<@Nullable Read> result) {}
@@ -161,7 +164,7 @@ public final class ControlFile {
         if (run == null || run.result().isDone()) {
             run = new Run(bytes, new FutureTask<>(() -> explain(bytes)));
             running = run;
-            Thread.ofVirtual().name("pg_controldata").start(run.result());
+            threads.execute(run.result());
         }
         return run;
     }

@@ -6,7 +6,9 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.testkit.ManualTime;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +33,38 @@ class BackgroundTest {
                         throw new IllegalStateException("a defect");
                     }
                 });
+        awaitIdle();
+    }
+
+    @Test
+    void workThatGetsNoThreadIsKeptAndFailsNoCycle() throws InterruptedException {
+        Queue<Thread> spare = new ArrayDeque<>();
+        spare.add(
+                new Thread() {
+                    @Override
+                    public void start() {
+                        throw new OutOfMemoryError("unable to create native thread");
+                    }
+                });
+        Job limited =
+                new Job("check", body -> spare.isEmpty() ? new Thread(body) : spare.remove(), time);
+        limited.request(runs::incrementAndGet);
+        assertThat(limited.isRunning()).isFalse();
+        limited.startPending();
+        assertThat(limited.awaitIdle(Deadline.after(new SystemTime(), Duration.ofMinutes(1))))
+                .isTrue();
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void closingEndsThePauseBetweenTwoRuns() throws InterruptedException {
+        CountDownLatch ran = new CountDownLatch(1);
+        job.repeat(() -> {
+            ran.countDown();
+            return Duration.ofDays(1);
+        });
+        ran.await();
+        background.close();
         awaitIdle();
     }
 
