@@ -12,6 +12,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -80,7 +81,7 @@ final class Coordinator implements AutoCloseable {
                         wakeUps.release();
                     }
                 });
-        thread = Thread.ofVirtual().name("citus-coordinator").start(this::run);
+        thread = PlatformThreads.start("citus-coordinator", this::run);
     }
 
     /// Returns when the event has been processed or its timeout has expired.
@@ -251,9 +252,9 @@ final class Coordinator implements AutoCloseable {
                 && handovers.isEmpty()
                 && (registration == null || !registration.isAlive())) {
             registration =
-                    Thread.ofVirtual()
-                            .name("citus-registration")
-                            .start(new Registration(metadata, differences, unregistered));
+                    PlatformThreads.start(
+                            "citus-registration",
+                            new Registration(metadata, differences, unregistered));
         }
     }
 

@@ -6,6 +6,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -34,8 +35,7 @@ final class CoordinatorNotifier implements AutoCloseable {
     private final TimeSource time;
     private final Duration retryDelay;
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofVirtual().name("citus-notifier").factory());
+            Executors.newSingleThreadScheduledExecutor(PlatformThreads.factory("citus-notifier"));
 
     /// Used only on that thread.
     private @Nullable Future<?> retry;

@@ -1,6 +1,7 @@
 package io.tamada.citus;
 
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.sql.SQLException;
@@ -47,7 +48,7 @@ final class Handover implements AutoCloseable {
         this.differences = differences;
         this.onEnd = onEnd;
         boolean _ = offer(first);
-        thread = Thread.ofVirtual().name("citus-group-" + group).start(this::run);
+        thread = PlatformThreads.start("citus-group-" + group, this::run);
     }
 
     /// Adds a step. It replaces one that has not begun, because each step states the whole goal.

@@ -6,6 +6,7 @@ import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.port.PlatformThreads;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -28,7 +29,7 @@ final class ClusterWatch implements Subscription {
         this.dcs = dcs;
         this.listener = listener;
         hints = dcs.watch(_ -> changed.release());
-        thread = Thread.ofVirtual().name("tamada-watch").start(this::follow);
+        thread = PlatformThreads.start("tamada-watch", this::follow);
     }
 
     private void follow() {

@@ -10,6 +10,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.process.ServerRecord;
@@ -84,9 +85,9 @@ final class DynamicCache implements AutoCloseable {
     /// Keeps the copy in sync with the effective configuration until closed.
     void follow(HaNode node) {
         Subscription events = node.listen(_ -> wakeUps.release());
-        Thread.ofVirtual()
-                .name("dynamic-cache")
-                .start(() -> {
+        PlatformThreads.start(
+                "dynamic-cache",
+                () -> {
                     ConfigDocument written = read().orElse(ConfigDocument.EMPTY);
                     ConfigHistory saved = ConfigHistory.EMPTY;
                     try (events) {

@@ -3,6 +3,7 @@ package io.tamada.node;
 import io.tamada.ha.HaEvent;
 import io.tamada.ha.HaListener;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.port.PlatformThreads;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -24,7 +25,7 @@ final class Listeners implements HaListener, AutoCloseable {
                     0,
                     TimeUnit.SECONDS,
                     new ArrayBlockingQueue<>(QUEUE_SIZE),
-                    Thread.ofVirtual().name("tamada-listeners").factory(),
+                    PlatformThreads.factory("tamada-listeners"),
                     new ThreadPoolExecutor.DiscardOldestPolicy());
 
     Subscription add(HaListener listener) {

@@ -100,6 +100,11 @@ public final class NodeBuilder {
     ///
     /// @throws NodeException if the node cannot start; nothing is left running
     public TamadaNode start() throws NodeException, InterruptedException {
+        ApiThreads threads = new ApiThreads();
+        return threads.call(NodeException.class, () -> started(threads));
+    }
+
+    private TamadaNode started(ApiThreads threads) throws NodeException, InterruptedException {
         DcsProviders backends =
                 providers != null
                         ? providers
@@ -121,7 +126,10 @@ public final class NodeBuilder {
             host.configure(configuration);
             warnings.forEach(finding -> LOG.log(System.Logger.Level.WARNING, finding.toString()));
             return new TamadaNode(
-                    new NodeWiring(reader, backends, configuration, host).start(all), all, given);
+                    new NodeWiring(reader, backends, configuration, host).start(all),
+                    all,
+                    threads,
+                    given);
         } catch (NodeException | IllegalArgumentException | IOException e) {
             String message = Errors.text(e).replaceAll("\\s*\\n\\s*", " ");
             throw new NodeException(new Redactor(configuration.secrets()).redacted(message), e);

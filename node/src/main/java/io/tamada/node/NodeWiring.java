@@ -15,6 +15,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.Deadline;
@@ -211,7 +212,7 @@ final class NodeWiring {
         }
         cache.follow(agent);
         running.start(duplicate, parts);
-        Thread.ofVirtual().name("tamada-tidy").start(upgradable::tidy);
+        PlatformThreads.start("tamada-tidy", upgradable::tidy);
         return running;
     }
 

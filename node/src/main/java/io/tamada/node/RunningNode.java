@@ -7,6 +7,7 @@ import io.tamada.configuration.LocalConfiguration;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.node.doctor.TransitionCheck;
 import io.tamada.node.pooler.Poolers;
 import io.tamada.node.rehearsal.Rehearsals;
@@ -119,14 +120,14 @@ final class RunningNode implements HostProgram {
     /// @param parts closed after the agent has terminated
     void start(CompletableFuture<Boolean> duplicate, List<AutoCloseable> parts) {
         var _ = duplicate.thenRun(this::refuseDuplicate);
-        var _ =
-                agent.ended()
-                        .thenAccept(code ->
-                                Thread.ofVirtual()
-                                        .name("tamada-close")
-                                        .start(() -> end(code, parts)));
         rehearsals.start();
         agent.start();
+        Thread closer =
+                PlatformThreads.factory("node")
+                        .newThread(() -> end(agent.ended().toCompletableFuture().join(), parts));
+        // A running node keeps the JVM alive.
+        closer.setDaemon(false);
+        closer.start();
         host.ready();
     }
 
@@ -201,9 +202,7 @@ final class RunningNode implements HostProgram {
         if (reloadWanted.compareAndSet(false, true)) {
             try {
                 boolean _ =
-                        Thread.ofVirtual()
-                                .name("reload")
-                                .start(this::reloadQuietly)
+                        PlatformThreads.start("reload", this::reloadQuietly)
                                 .join(RELOAD_WAIT.multipliedBy(2));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -21,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// A node never exits the JVM, installs no signal handler or shutdown hook, and logs through
-/// [System.Logger]. Several nodes can run in one JVM. If the JVM exits or freezes without
-/// [#close()], the lease guard stops a primary before its lease expires.
+/// [System.Logger]. It runs on its own platform threads, and keeps the JVM alive until it has
+/// terminated. Several nodes can run in one JVM. If the JVM exits or freezes without [#close()],
+/// the lease guard stops a primary before its lease expires.
 public final class TamadaNode implements AutoCloseable {
 
     private final RunningNode running;
     private final Listeners listeners;
+    private final ApiThreads threads;
     private final @Nullable AtomicReference<Map<String, ?>> settings;
 
     /// Wraps a started node.
@@ -35,9 +37,11 @@ public final class TamadaNode implements AutoCloseable {
     TamadaNode(
             RunningNode running,
             Listeners listeners,
+            ApiThreads threads,
             @Nullable AtomicReference<Map<String, ?>> settings) {
         this.running = running;
         this.listeners = listeners;
+        this.threads = threads;
         this.settings = settings;
     }
 
@@ -65,14 +69,14 @@ public final class TamadaNode implements AutoCloseable {
     /// Returns the document of `GET /patroni` as maps, lists, strings, numbers and booleans, which
     /// any JSON library can write.
     public Map<String, @Nullable Object> statusDocument() {
-        return running.rest().statusDocument();
+        return threads.callUninterruptibly(RuntimeException.class, running.rest()::statusDocument);
     }
 
     /// Returns the samples of `GET /metrics`. It asks the other members for the cluster's health,
     /// and waits for at most a quarter of a second. Samples with a label such as `code` come and
     /// go.
     public List<Metric> metrics() throws InterruptedException {
-        return running.rest().metrics();
+        return threads.call(RuntimeException.class, running.rest()::metrics);
     }
 
     /// Adds a listener until the subscription is closed; see [NodeBuilder#listener].
@@ -84,7 +88,13 @@ public final class TamadaNode implements AutoCloseable {
     ///
     /// @throws NodeException if it is rejected; the previous configuration stays in effect
     public void reload() throws NodeException {
-        running.reloadNow();
+        boolean _ =
+                threads.callUninterruptibly(
+                        NodeException.class,
+                        () -> {
+                            running.reloadNow();
+                            return true;
+                        });
     }
 
     /// Replaces and applies the settings of a node that is not configured from a file.

@@ -6,6 +6,7 @@ import io.tamada.dcs.JsonException;
 import io.tamada.dcs.Timestamps;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +17,6 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ public record MemberFacts(MemberStatus member, MemberReport report, @Nullable Du
 
     public static <T> List<T> concurrently(
             List<MemberStatus> members, Function<MemberStatus, T> request) {
-        try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService all = PlatformThreads.pool("member-call")) {
             List<Future<T>> asked =
                     members.stream().map(m -> all.submit(() -> request.apply(m))).toList();
             List<T> answers = new ArrayList<>();

@@ -6,6 +6,7 @@ import io.tamada.dcs.ObservationCodec;
 import io.tamada.ha.JournalEntry;
 import io.tamada.ha.JournalSink;
 import io.tamada.ha.RecordedDecision;
+import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +49,7 @@ public final class JournalFile implements JournalSink, AutoCloseable {
         this.path = path;
         this.settings = settings;
         this.redactor = redactor;
-        this.writer = Thread.ofPlatform().daemon().name("journal-writer").unstarted(this::writeAll);
+        this.writer = PlatformThreads.factory("journal-writer").newThread(this::writeAll);
     }
 
     /// Starts the writer. The file is created with the first entry. Never fails: file errors are

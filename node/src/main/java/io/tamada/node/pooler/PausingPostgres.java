@@ -5,6 +5,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.RelayedPostgres;
@@ -59,7 +60,7 @@ final class PausingPostgres extends RelayedPostgres {
                 && (serves || succeeded)
                 && outlasting.compareAndSet(ended, null)
                 && !succeeded) {
-            Thread.ofVirtual().name("pgbouncer-resume").start(() -> end(ended));
+            PlatformThreads.start("pgbouncer-resume", () -> end(ended));
         }
         return seen;
     }

@@ -9,6 +9,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -93,7 +94,7 @@ public final class Poolers implements AutoCloseable {
     public void join(HaNode member) {
         node = member;
         if (!instances.isEmpty()) {
-            threads.add(Thread.ofVirtual().name("pgbouncer").start(this::run));
+            threads.add(PlatformThreads.start("pgbouncer", this::run));
         }
     }
 
@@ -174,8 +175,7 @@ public final class Poolers implements AutoCloseable {
             // An instance that an earlier agent left paused is repointed before it is resumed.
             follow();
             instances.forEach(instance ->
-                    threads.add(
-                            Thread.ofVirtual().name("pgbouncer-instance").start(instance::run)));
+                    threads.add(PlatformThreads.start("pgbouncer-instance", instance::run)));
             while (true) {
                 Duration wait =
                         wanted.get().hold() != null

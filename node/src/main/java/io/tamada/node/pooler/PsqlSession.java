@@ -1,5 +1,6 @@
 package io.tamada.node.pooler;
 
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
@@ -76,7 +77,7 @@ final class PsqlSession implements AutoCloseable {
                         .redirectErrorStream(true)
                         .start();
         input = process.outputWriter(StandardCharsets.UTF_8);
-        Thread.ofPlatform().daemon().name("pgbouncer-console").start(this::read);
+        PlatformThreads.start("pgbouncer-console", this::read);
     }
 
     static ProcessBuilder builder(Command command) {

@@ -9,6 +9,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.login.Logins;
 import io.tamada.rest.MemberRelay;
@@ -41,7 +42,7 @@ public final class Rehearsals implements AutoCloseable {
     private final PeerRoutes routes;
     private final Map<MemberName, PeerRehearsal> peers = new ConcurrentHashMap<>();
     private final ExecutorService threads =
-            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("rehearsal").factory());
+            Executors.newThreadPerTaskExecutor(PlatformThreads.factory("rehearsal"));
     private volatile Instant configuredAt;
 
     /// Opens at the next event of this member, or its next reload.

@@ -1,0 +1,95 @@
+package io.tamada.node;
+
+import io.tamada.ha.port.PlatformThreads;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+
+/// Runs the application's calls on threads of the node, while the caller waits.
+///
+/// The caller may be a virtual thread. If that got no carrier while it held or awaited a lock of
+/// the node, it would block the HA loop. And the threads that libraries start would inherit its
+/// priority and thread-local values.
+final class ApiThreads {
+
+    private static final int AT_ONCE_MAX = 8;
+
+    private final Semaphore free = new Semaphore(AT_ONCE_MAX);
+
+    interface Call<T, E extends Exception> {
+        T run() throws E, InterruptedException;
+    }
+
+    interface UninterruptibleCall<T, E extends Exception> {
+        T run() throws E;
+    }
+
+    /// Passes an interrupt on to the call, and still waits for its end.
+    <T, E extends Exception> T call(Class<E> failure, Call<T, E> call)
+            throws E, InterruptedException {
+        try {
+            return await(call::run);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof InterruptedException interrupted) {
+                boolean _ = Thread.interrupted();
+                throw interrupted;
+            }
+            throw cause(e, failure);
+        }
+    }
+
+    /// The same for a call that leaves an interrupt set.
+    <T, E extends Exception> T callUninterruptibly(Class<E> failure, UninterruptibleCall<T, E> call)
+            throws E {
+        try {
+            return await(call::run);
+        } catch (ExecutionException e) {
+            throw cause(e, failure);
+        }
+    }
+
+    private <T> T await(Callable<T> call) throws ExecutionException {
+        FutureTask<T> task = new FutureTask<>(call);
+        Thread thread = start(task);
+        boolean interrupted = false;
+        try {
+            while (true) {
+                try {
+                    return task.get();
+                } catch (InterruptedException _) {
+                    interrupted = true;
+                    thread.interrupt();
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private Thread start(FutureTask<?> task) {
+        free.acquireUninterruptibly();
+        try {
+            return PlatformThreads.start(
+                    "api",
+                    () -> {
+                        task.run();
+                        free.release();
+                    });
+        } catch (OutOfMemoryError e) {
+            free.release();
+            throw e;
+        }
+    }
+
+    private static <E extends Exception> E cause(ExecutionException failed, Class<E> checked) {
+        return switch (failed.getCause()) {
+            case RuntimeException e -> throw e;
+            case Error e -> throw e;
+            case null -> throw new IllegalStateException(failed);
+            case Throwable e -> checked.cast(e);
+        };
+    }
+}
