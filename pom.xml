@@ -84,9 +84,8 @@
     <tests.forks>1</tests.forks>
     <!-- Set by the profile `coverage`. -->
     <tests.agent />
-    <!-- Eight carrier threads: a virtual thread that waits for class initialization pins its carrier, and two are soon exhausted.
-         No optimizing compiler: a test JVM exits before it pays off. -->
-    <tests.jvmArguments>-Djdk.virtualThreadScheduler.parallelism=8 -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tests.jvmArguments>
+    <!-- No optimizing compiler: a test JVM exits before it pays off. -->
+    <tests.jvmArguments>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tests.jvmArguments>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>

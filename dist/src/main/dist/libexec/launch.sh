@@ -44,9 +44,6 @@ speak_utf8() {
 # The class path is `class_path`, and the class cache `cache`. A run with TAMADA_JAVA_OPTS=-XX:AOTCacheOutput=FILE writes one
 # when it exits. A different JVM ignores it.
 #
-# A virtual thread that waits for class initialization pins its carrier thread. With one carrier per core, a small host could have
-# all of them pinned and deadlock, so there are eight.
-#
 # One malloc arena instead of up to eight per CPU, and a heap that shrinks, save 9 of 106 MB in an agent on etcd. Free native
 # memory is returned once a minute (only with glibc; the warning for other C libraries is suppressed). The cache is mapped at its
 # original address, so that agents share it instead of each relocating 16 MB. A small young generation, and no method profiles in
@@ -74,7 +71,6 @@ launch() {
         -XX:+UseSerialGC "-Xmx$heap" -Xms8m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25 -XX:TieredStopAtLevel=1 \
         -Xss256k -XX:ReservedCodeCacheSize=24m -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError \
         -XX:TrimNativeHeapInterval=60000 -XX:NewRatio=5 $diagnostic \
-        -Djdk.virtualThreadScheduler.parallelism=8 \
         --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
         -Xlog:disable -Xlog:all=warning,trimnative=off:stderr ${cache:+"-XX:AOTCache=$cache"} ${output:+"-XX:AOTCacheOutput=$output"} \
         ${tamada_cache_step:+"-XX:AOTMode=$tamada_cache_step" "-XX:AOTConfiguration=$tamada_cache_output.recorded"} \

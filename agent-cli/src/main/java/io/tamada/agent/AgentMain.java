@@ -71,9 +71,6 @@ public final class AgentMain {
         // By default Java starts programs through a helper, which an update of Java replaces with
         // one that rejects this JVM.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
-        // A virtual thread that waits for class initialization pins its carrier; two could
-        // deadlock.
-        System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "8");
         var _ = AdjacentBackends.install();
         // The launcher replaces LC_ALL=C for the JVM alone; initdb and callbacks get the original.
         String locale = System.getProperty("tamada.lc_all");

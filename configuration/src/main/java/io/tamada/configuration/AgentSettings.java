@@ -82,14 +82,14 @@ final class AgentSettings {
                 local(
                                 "thread_pool_size",
                                 number(0, 100_000),
-                                "Accepted for Patroni compatibility and ignored: threads are not pooled.")
+                                "Accepted for Patroni compatibility and ignored: threads are started as needed.")
                         .or("5")
                         .with(Effect.RESTART)
                         .env("THREAD_POOL_SIZE"),
                 local(
                                 "thread_stack_size",
                                 bytes(0),
-                                "Accepted for Patroni compatibility and ignored: stacks grow as needed.")
+                                "Accepted for Patroni compatibility and ignored: the JVM sets the stack size.")
                         .or("524288")
                         .with(Effect.RESTART)
                         .env("THREAD_STACK_SIZE"));
@@ -257,7 +257,7 @@ final class AgentSettings {
                 local(
                                 "restapi.thread_pool_size",
                                 number(0, 100_000),
-                                "Accepted for Patroni compatibility and ignored: threads are not pooled.")
+                                "Accepted for Patroni compatibility and ignored: threads are started as needed.")
                         .or("5")
                         .with(Effect.RESTART)
                         .env("RESTAPI_THREAD_POOL_SIZE"));

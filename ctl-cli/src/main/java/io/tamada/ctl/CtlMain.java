@@ -44,10 +44,7 @@ public final class CtlMain implements Runnable {
 
     /// Runs one command and exits with 0 on success, 1 on an error, or 2 on invalid usage.
     /// `--strict-exit` adds the codes 3 and 4.
-    public static void main(
-            String[] args) { // A virtual thread that waits for class initialization pins its
-        // carrier; two could deadlock.
-        System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "8");
+    public static void main(String[] args) {
         ProcessName.adopt();
         Console console = new TerminalConsole(System.out, System.err);
         AtomicBoolean finished = new AtomicBoolean();

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.tamada.ha.dcs.DcsProvider;
@@ -26,6 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,6 +83,10 @@ class ArchitectureTest {
                     Map.entry("dist", Set.of("agent-cli", "ctl-cli")));
 
     private static final Set<String> WITHOUT_CODE = Set.of("bom");
+
+    /// The JDBC driver, which cannot use `ha-core`, and the modules that serve tests.
+    private static final Set<String> OUTSIDE_A_MEMBER =
+            Set.of("jdbc", "testkit", "testkit-cluster", "harness", "simulator", "benchmarks");
 
     /// The packages of `ha-core`, each with those that it may use. The empty name is
     /// `io.tamada.ha`, what users touch: the agent, and the plain values that go in and out of it,
@@ -366,6 +374,69 @@ class ArchitectureTest {
                                                         .equals("java.time")))
                 .allowEmptyShould(true)
                 .check(core());
+    }
+
+    /// An application can occupy the JVM's shared threads.
+    @Test
+    void oneFactoryMakesAllThreads() {
+        assertThat(accessesInProduct(ArchitectureTest::usesForeignThreads))
+                .as("use PlatformThreads, and give each asynchronous call an executor")
+                .isEmpty();
+    }
+
+    /// An application can replace it, even with one that trusts every server.
+    @Test
+    void theJvmsDefaultTlsContextIsNotUsed() {
+        assertThat(
+                        accessesInProduct(access ->
+                                access.getTargetOwner().getPackageName().equals("javax.net.ssl")
+                                        && access.getName().equals("getDefault")))
+                .isEmpty();
+    }
+
+    private static List<String> accessesInProduct(Predicate<JavaCodeUnitAccess<?>> matching) {
+        return CODE.keySet().stream()
+                .filter(module -> !OUTSIDE_A_MEMBER.contains(module.name()))
+                .flatMap(module -> code(module.name()).stream())
+                .<JavaCodeUnitAccess<?>>flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(matching)
+                .map(JavaCodeUnitAccess::getDescription)
+                .toList();
+    }
+
+    private static boolean usesForeignThreads(JavaCodeUnitAccess<?> access) {
+        String from = access.getOriginOwner().getName();
+        JavaClass owner = access.getTargetOwner();
+        String name = access.getName();
+        boolean ownThreads =
+                access.getTarget().getRawParameterTypes().stream()
+                        .anyMatch(type ->
+                                type.isEquivalentTo(ThreadFactory.class)
+                                        || type.isEquivalentTo(Executor.class));
+        return switch (owner.getName()) {
+            case "java.lang.Thread" ->
+                    name.matches("<init>|ofVirtual|ofPlatform|startVirtualThread")
+                            && !from.matches("io.tamada.ha.port.(Platform)?Threads")
+                            // The shutdown hook of a command.
+                            && !(name.equals("<init>") && from.endsWith("Main"));
+            case "io.tamada.ha.port.Threads" -> name.equals("virtual");
+            case "java.util.concurrent.Executors" -> !name.equals("callable") && !ownThreads;
+            case "java.util.concurrent.ThreadPoolExecutor",
+                    "java.util.concurrent.ScheduledThreadPoolExecutor" ->
+                    name.equals("<init>") && !ownThreads;
+            case "java.util.concurrent.ForkJoinPool",
+                    "java.util.concurrent.ForkJoinTask",
+                    "java.util.Timer" ->
+                    true;
+            case "java.net.http.HttpClient" ->
+                    name.equals("sendAsync")
+                            || (name.startsWith("new") && !from.equals("io.tamada.dcs.HttpLine"));
+            default ->
+                    owner.getPackageName().startsWith("java.")
+                            && (name.matches(
+                                            "onExit|orTimeout|completeOnTimeout|delayedExecutor|parallel.*|mapConcurrent")
+                                    || (name.endsWith("Async") && !ownThreads));
+        };
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.tamada.agent.log;
 
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.node.log.LogSink;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -31,7 +32,7 @@ final class QueueHandler extends Handler {
     QueueHandler(int capacity, LogSink sink, LineFormatter formatter, HeartbeatFilter filter) {
         this.capacity = capacity;
         writing = new Writing(sink, formatter, filter);
-        writer = Thread.ofPlatform().daemon().name("log-writer").start(this::writeAll);
+        writer = PlatformThreads.start("log-writer", this::writeAll);
     }
 
     /// Replaces the output. The old sink is closed after the writer has stopped using it.

@@ -1,5 +1,6 @@
 package io.tamada.ctl.chaos;
 
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -63,7 +64,7 @@ public final class ChaosWriter implements AutoCloseable {
         this.time = time;
         this.nextId = number * IDS_EACH;
         changes.add(new Change(time.nanos(), Role.DOWN));
-        thread = Thread.ofPlatform().daemon().name("chaos " + name).start(this::run);
+        thread = PlatformThreads.start("chaos " + name, this::run);
     }
 
     public String name() {
