@@ -158,7 +158,7 @@ public final class AgentSurvey {
                 .map(host ->
                         MemberStatus.builder(MemberName.of(host))
                                 .apiUrl(
-                                        "%s://%s:%d/patroni"
+                                        "%s://%s:%s/patroni"
                                                 .formatted(scheme, bracketed(host), own.port()))
                                 .build())
                 .toList();

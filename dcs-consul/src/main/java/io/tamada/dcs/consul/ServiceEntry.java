@@ -102,7 +102,7 @@ record ServiceEntry(String address, int port, List<String> tags, String checkUrl
                     } else if (c == '.' || c == '_' || c == ' ') {
                         name.append('-');
                     } else {
-                        name.append("u%04d".formatted(c));
+                        name.append(String.format(Locale.ROOT, "u%04d", c));
                     }
                 });
         return name.substring(0, Math.min(NAME_MAX, name.length()));

@@ -71,6 +71,7 @@ final class Transport implements AutoCloseable {
                 new OkHttpClient.Builder()
                         .followRedirects(false)
                         .proxy(Proxy.NO_PROXY)
+                        .socketFactory(new DirectSockets())
                         .dns(this::lookUp)
                         .connectTimeout(CONNECT_MAX)
                         .readTimeout(Duration.ZERO)

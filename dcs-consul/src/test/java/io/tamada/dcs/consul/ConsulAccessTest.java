@@ -12,7 +12,13 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.Eventually;
+import io.tamada.testkit.FreePorts;
 import io.tamada.testkit.server.ConsulServer;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.SocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -287,5 +294,31 @@ class ConsulAccessTest {
 
     private static String services(ConsulServer server) throws Exception {
         return server.get("/v1/agent/services").replaceAll("\\s", "");
+    }
+
+    /// An application's proxy for the web must not get between a member and its DCS.
+    @Test
+    void the_default_proxy_is_not_asked() throws Exception {
+        int port = FreePorts.next();
+        List<URI> asked = new CopyOnWriteArrayList<>();
+        ProxySelector before = ProxySelector.getDefault();
+        ProxySelector.setDefault(
+                new ProxySelector() {
+                    @Override
+                    public List<Proxy> select(URI uri) {
+                        asked.add(uri);
+                        return List.of(Proxy.NO_PROXY);
+                    }
+
+                    @Override
+                    public void connectFailed(URI uri, SocketAddress proxy, IOException e) {}
+                });
+        try {
+            assertThat(problem(store(new HashMap<>(Stores.section(port).root())))).isNotEmpty();
+        } finally {
+            ProxySelector.setDefault(before);
+        }
+
+        assertThat(asked).noneMatch(uri -> uri.getPort() == port);
     }
 }

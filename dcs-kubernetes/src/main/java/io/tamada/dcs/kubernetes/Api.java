@@ -9,6 +9,7 @@ import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.Proxy;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
@@ -76,6 +77,7 @@ final class Api implements AutoCloseable {
                         .readTimeout(WATCH_READ_TIMEOUT)
                         .retryOnConnectionFailure(false)
                         .followRedirects(false)
+                        .proxy(Proxy.NO_PROXY)
                         .socketFactory(new KeepAliveSockets())
                         .hostnameVerifier(
                                 servers.verifier(credentials.client().hostnameVerifier()));

@@ -7,10 +7,18 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.Eventually;
+import io.tamada.testkit.FreePorts;
 import io.tamada.testkit.TcpProxy;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.SocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -49,5 +57,32 @@ class ApiTest {
                     .isInstanceOf(Answer.NoResponse.class);
             assertThat(ask.call()).isInstanceOf(Answer.Answered.class);
         }
+    }
+
+    /// An application's proxy for the web must not get between a member and its DCS.
+    @Test
+    void the_default_proxy_is_not_asked() throws Exception {
+        int port = FreePorts.next();
+        List<URI> asked = new CopyOnWriteArrayList<>();
+        ProxySelector before = ProxySelector.getDefault();
+        ProxySelector.setDefault(
+                new ProxySelector() {
+                    @Override
+                    public List<Proxy> select(URI uri) {
+                        asked.add(uri);
+                        return List.of(Proxy.NO_PROXY);
+                    }
+
+                    @Override
+                    public void connectFailed(URI uri, SocketAddress proxy, IOException e) {}
+                });
+        try (Api api = ScriptedApi.client(port)) {
+            assertThat(api.ask(REQUEST, within(Duration.ofSeconds(1))))
+                    .isInstanceOf(Answer.NoResponse.class);
+        } finally {
+            ProxySelector.setDefault(before);
+        }
+
+        assertThat(asked).noneMatch(uri -> uri.getPort() == port);
     }
 }
