@@ -3,6 +3,7 @@ package io.tamada.client;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.internal.AgentSurvey;
 import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ConfigWait;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.HealthCheck;
 import io.tamada.client.internal.HttpMemberApi;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -298,6 +300,16 @@ public final class ClusterClient implements AutoCloseable {
                 .everywhere();
     }
 
+    /// Waits until the chosen members have applied the dynamic configuration and their last reload,
+    /// and [#snapshot()] shows their pending restarts. Restarts wait by themselves.
+    ///
+    /// A member whose server is down is not waited for. The progress listener gets a warning for
+    /// what a member has rejected. The outcome is [Outcome#UNKNOWN] if a member is unreachable, or
+    /// has not confirmed it within twice `loop_wait` and 30 seconds.
+    public OperationResult awaitConfig(Predicate<MemberStatus> chosen) {
+        return ConfigWait.await(access, access.dcs().readAll(), chosen, _ -> true).result();
+    }
+
     /// Returns the last versions of the dynamic configuration, newest first.
     ///
     /// @throws ClientException if no member keeps a history
@@ -330,8 +342,13 @@ public final class ClusterClient implements AutoCloseable {
 
     /// Restarts a member's PostgreSQL, and waits for it unless it is scheduled.
     public OperationResult restart(String member, RestartOptions options) {
-        return checked(() ->
-                operations().restart(access.member(member), operations().request(options, null)));
+        return checked(() -> {
+            ClusterSnapshot seen = snapshot();
+            MemberStatus chosen = access.member(seen.group, member);
+            return prepare()
+                    .restart(List.of(seen), chosen::equals, RestartRequest.of(options))
+                    .run();
+        });
     }
 
     /// Cancels a member's scheduled restart.

@@ -2,6 +2,7 @@ package io.tamada.client;
 
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterRoleChange;
+import io.tamada.client.internal.ConfigWait;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.LeaderChange;
 import io.tamada.client.internal.MemberOperations;
@@ -115,25 +116,36 @@ public final class Operations {
 
     /// Prepares restarts in place. Immediate ones stop at the first member that fails to start. The
     /// progress listener gets each member's result, and the operation has the worst. The plan has
-    /// the members in their order; a standby may restart before and after its primary.
+    /// the members in their order; a standby may restart before and after its primary. It follows
+    /// from their pending restarts, so this call first waits for members that have not applied the
+    /// configuration yet.
     public Operation<List<MemberStatus>> restart(
             List<ClusterSnapshot> seen, Predicate<MemberStatus> chosen, RestartRequest restart) {
         MemberOperations members = new MemberOperations(access);
         MemberOperations.RestartCall call = members.request(restart.options, restart.startTimeout);
-        List<List<MemberStatus>> groups =
-                seen.stream()
-                        .map(group -> group.fromDcs().members().stream().filter(chosen).toList())
-                        .toList();
+        List<GroupView> groups = seen.stream().map(ClusterSnapshot::fromDcs).toList();
         if (restart.options.at() != null) {
-            List<MemberStatus> all = groups.stream().flatMap(List::stream).toList();
+            List<MemberStatus> all =
+                    groups.stream()
+                            .flatMap(group -> group.members().stream())
+                            .filter(chosen)
+                            .toList();
             return new Operation<>(
                     all, () -> members.schedule(all, call, restart.replacesScheduled));
         }
+        boolean pendingOnly = restart.options.pendingOnly();
+        ConfigWait wait =
+                ConfigWait.await(access, groups, chosen, m -> pendingOnly && !m.isRestartPending());
+        wait.warn();
         List<RestartOrder> order =
-                groups.stream().flatMap(group -> RestartOrder.of(group).stream()).toList();
+                wait.members().stream().flatMap(group -> RestartOrder.of(group).stream()).toList();
         return new Operation<>(
                 order.stream().map(RestartOrder::member).toList(),
-                () -> members.restartInOrder(order, call));
+                () -> members.restartInOrder(order, call),
+                result ->
+                        pendingOnly && result.isSuccess()
+                                ? Results.worse(wait.result(), result)
+                                : result);
     }
 
     /// Prepares the cancellation of a member's scheduled restart.
@@ -141,7 +153,8 @@ public final class Operations {
         return new Operation<>(member, () -> new MemberOperations(access).cancelRestart(member));
     }
 
-    /// Prepares a rolling restart.
+    /// Prepares a rolling restart, once the members have applied the configuration. It is invalid
+    /// if it remains unknown whether a member needs a restart.
     public Operation<List<RestartStep>> rollingRestart(RollingRestartOptions options) {
         RollingRestart restart = new RollingRestart(access, options);
         List<RestartStep> steps = restart.plan();

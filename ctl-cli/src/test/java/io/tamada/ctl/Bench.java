@@ -157,6 +157,25 @@ public final class Bench implements AutoCloseable {
         return reporting.computeIfAbsent(member, _ -> new FakeMembers());
     }
 
+    /// Has a member report that it has applied the configuration that is stored now.
+    ///
+    /// @param pending its `pending_restart_reason`
+    /// @param more further fields of `GET /live`, each followed by a comma
+    Bench applied(FakeMembers api, String pending, String more) {
+        String revision =
+                store("/service/batman").entries().stream()
+                        .filter(e -> e.key().equals("config"))
+                        .map(e -> e.revision().value())
+                        .findFirst()
+                        .orElse("");
+        api.answer(
+                "GET /live",
+                200,
+                "{%s\"state\":\"running\",\"config\":{\"revision\":\"%s\",\"applied\":true,\"pending_restart_reason\":%s}}"
+                        .formatted(more, revision, pending));
+        return this;
+    }
+
     /// Called each time the tool waits; at most so many times, then the operator leaves.
     Bench whileWaiting(int times, Runnable action) {
         pausesLeft = times;

@@ -57,6 +57,11 @@ public final class FakeMembers implements AutoCloseable {
         return List.copyOf(requests);
     }
 
+    /// The requests that change something.
+    List<String> commands() {
+        return requests().stream().filter(request -> !request.startsWith("GET ")).toList();
+    }
+
     private void handle(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         String request = exchange.getRequestMethod() + " " + exchange.getRequestURI();

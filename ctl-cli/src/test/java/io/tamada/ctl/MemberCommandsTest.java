@@ -35,7 +35,7 @@ class MemberCommandsTest {
     @Test
     void restartAsksForTimeConsentAndVersion() {
         Golden.check("restart-dialogue", bench.run("restart batman", "", "y", "").out());
-        assertThat(bench.members.requests())
+        assertThat(bench.members.commands())
                 .containsExactly("POST /restart {}", "POST /restart {}");
     }
 
@@ -48,17 +48,17 @@ class MemberCommandsTest {
                     "{\"api_url\":\"%s\",\"state\":\"running\",\"role\":\"replica\"}"
                             .formatted(pg1.url()));
             for (FakeMembers member : List.of(bench.members, pg1)) {
-                member.answer("GET /patroni", 200, status)
-                        .answer("GET /live", 200, "{\"server_outdated\":false}");
+                member.answer("GET /patroni", 200, status);
+                bench.applied(member, "{}", "\"server_outdated\":false,");
             }
             String command = "restart batman --rolling --dry-run";
             assertThat(bench.run(command).out()).contains("No member needs a restart");
 
-            pg1.answer("GET /live", 200, "{\"server_outdated\":true}");
+            bench.applied(pg1, "{}", "\"server_outdated\":true,");
             assertThat(bench.run(command).out())
                     .endsWith("+\n1. restart standby pg1\nNothing was changed\n");
 
-            bench.members.answer("GET /live", 200, "{\"server_outdated\":true}");
+            bench.applied(bench.members, "{}", "\"server_outdated\":true,");
             assertThat(bench.run(command).out())
                     .contains("1. restart standby pg1\n2. switch over from pg0");
         }
@@ -82,10 +82,13 @@ class MemberCommandsTest {
 
     @Test
     void restartOfPendingMembersLeavesOutTheOthers() {
+        String reasons = "{\"max_connections\":{\"old_value\":\"1\",\"new_value\":\"2\"}}";
+        FakeMembers pg1 = bench.api("pg1").answer("POST /restart", 200, "restarted successfully");
         bench.key(
                 "members/pg1",
-                "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"pending_restart\":true,"
-                        + "\"pending_restart_reason\":{\"max_connections\":{\"old_value\":\"1\",\"new_value\":\"2\"}}}");
+                "{\"api_url\":\"%s\",\"state\":\"running\",\"role\":\"replica\",\"pending_restart\":true,\"pending_restart_reason\":%s}"
+                        .formatted(pg1.url(), reasons));
+        bench.applied(bench.members, "{}", "").applied(pg1, reasons, "");
         assertThat(bench.run("restart batman --pending --force").out())
                 .endsWith("Success: restart on member pg1\n")
                 .doesNotContain("member pg0");
@@ -94,13 +97,14 @@ class MemberCommandsTest {
     /// Changes of two parameters wait for a restart of all members.
     private void pending(int connections, int workers) {
         String reasons =
-                ("\"pending_restart\":true,\"pending_restart_reason\":{"
-                                + "\"max_connections\":{\"old_value\":\"100\",\"new_value\":\"%d\"},"
-                                + "\"max_worker_processes\":{\"old_value\":\"8\",\"new_value\":\"%d\"}}}")
+                ("{\"max_connections\":{\"old_value\":\"100\",\"new_value\":\"%d\"},"
+                                + "\"max_worker_processes\":{\"old_value\":\"8\",\"new_value\":\"%d\"}}")
                         .formatted(connections, workers);
-        String member = "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"%s\",%s";
+        String member =
+                "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"%s\",\"pending_restart\":true,\"pending_restart_reason\":%s}";
         bench.key("members/pg0", member.formatted("primary", reasons));
         bench.key("members/pg1", member.formatted("replica", reasons));
+        bench.applied(bench.members, reasons, "");
     }
 
     private List<String> restarted() {
@@ -177,6 +181,11 @@ class MemberCommandsTest {
                             "/service/batman/1",
                             "members/w-1",
                             fewer.formatted(workers.url(), "replica"));
+            String applied =
+                    "{\"config\":{\"revision\":\"\",\"applied\":true,\"pending_restart_reason\":"
+                            + "{\"max_connections\":{\"old_value\":\"100\",\"new_value\":\"50\"}}}}";
+            bench.members.answer("GET /live", 200, applied);
+            workers.answer("GET /live", 200, applied);
             int[] looks = {0};
             bench.whileWaiting(100, () -> looks[0]++);
             assertThat(restarted()).containsExactly("c-0", "c-1", "w-0", "w-1");
@@ -197,7 +206,7 @@ class MemberCommandsTest {
     @Test
     void restartOfAnyIsOfOne() {
         bench.run("restart batman --any --force");
-        assertThat(bench.members.requests()).hasSize(1);
+        assertThat(bench.members.commands()).hasSize(1);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.HaAgent;
+import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.node.doctor.TransitionCheck;
@@ -66,6 +67,9 @@ final class RunningNode implements HostProgram {
     /// The manager of the server when a graceful shutdown began.
     private volatile @Nullable PostgresManager stopped;
 
+    /// When the local configuration was last handed to the agent.
+    private volatile long reloadedNanos;
+
     /// Combines the components of a member.
     ///
     /// @param citus null if this is not a Citus cluster
@@ -91,6 +95,7 @@ final class RunningNode implements HostProgram {
         this.reloaded = reloaded;
         this.citus = citus;
         rehearsals = new Rehearsals(agent, peers, live::section);
+        reloadedNanos = agent.time().nanos();
     }
 
     HaAgent agent() {
@@ -288,6 +293,18 @@ final class RunningNode implements HostProgram {
         peers.use(nextPeers);
         rehearsals.reloaded();
         agent.reload(live.member(postgresSettings, restSettings));
+        reloadedNanos = agent.time().nanos();
+    }
+
+    /// Only a cycle that began after the last reload has passed that on to the manager.
+    @Override
+    public boolean hasApplied(HaStatus status) {
+        PostgresManager manager = configs.server().manager();
+        return manager != null
+                && status.viewAtNanos() - reloadedNanos >= 0
+                && manager.pendingRestart(status.settings())
+                        .filter(status.pendingRestart()::equals)
+                        .isPresent();
     }
 
     @Override

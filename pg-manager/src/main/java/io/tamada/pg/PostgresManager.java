@@ -9,6 +9,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SlotDefinition;
@@ -322,6 +323,12 @@ public final class PostgresManager implements PostgresControl {
     /// @return false if the deadline has passed first
     public boolean awaitConfigured(Deadline by) throws InterruptedException {
         return configuration.awaitInstalled(by);
+    }
+
+    /// Returns the changes that need a restart once this configuration has been ordered, tried and
+    /// installed; empty until then. What the trial has rejected is not waited for. Does not block.
+    public Optional<PendingRestart> pendingRestart(ClusterSettings cluster) {
+        return configuration.pendingRestart(cluster);
     }
 
     /// Tries other settings as a [PostgresOrder.Configure] would, but changes nothing.

@@ -15,6 +15,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.config.OtherVersion;
 import io.tamada.pg.storage.RestoreGate;
 import io.tamada.testkit.Certificates;
+import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -359,9 +360,13 @@ class ConfigurationTrialTest extends ServerFixture {
                 .isEqualTo(OrderResult.DONE);
         assertThat(one.sql("SHOW synchronous_standby_names")).isEqualTo("\"two\"");
         assertThat(one.sql("SHOW work_mem")).isEqualTo("5MB");
+        assertThat(one.manager.pendingRestart(synchronous)).isEmpty();
 
         Files.writeString(mode, "");
         assertThat(one.manager.awaitConfigured(one.soon())).isTrue();
+        Eventually.await(
+                "it is installed", () -> one.manager.pendingRestart(synchronous).isPresent());
+        assertThat(one.manager.pendingRestart(ClusterSettings.DEFAULT)).isEmpty();
         assertThat(one.sql("SHOW work_mem")).isEqualTo("7MB");
         assertThat(one.manager.problems()).isEmpty();
         one.succeed(RESTART);

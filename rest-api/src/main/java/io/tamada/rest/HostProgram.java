@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import io.tamada.ha.HaStatus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +47,13 @@ public interface HostProgram {
     /// minor upgrade.
     default boolean isServerOutdated() {
         return false;
+    }
+
+    /// Returns whether PostgreSQL has the configuration of this status, and the status shows which
+    /// changes need a restart. A host that applies a configuration in the background overrides
+    /// this. Must not block.
+    default boolean hasApplied(HaStatus status) {
+        return true;
     }
 
     /// Returns the service that checks and remembers dynamic configurations; empty if there is

@@ -32,7 +32,12 @@ public record ClusterAccess(
 
     /// @throws InvalidRequest when there is no such member
     public MemberStatus member(String name) {
-        List<MemberStatus> all = dcs.read().members();
+        return member(dcs.read(), name);
+    }
+
+    /// @throws InvalidRequest when there is no such member
+    public MemberStatus member(GroupView group, String name) {
+        List<MemberStatus> all = group.members();
         return all.stream()
                 .filter(member -> member.name().value().equals(name))
                 .findFirst()

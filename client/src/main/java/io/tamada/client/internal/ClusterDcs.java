@@ -137,7 +137,8 @@ public final class ClusterDcs implements AutoCloseable {
         return result;
     }
 
-    private GroupView read(@Nullable Integer number) {
+    /// @param number null without Citus
+    GroupView read(@Nullable Integer number) {
         try {
             long begun = time.nanos();
             DistributedConfigStore store = store(number);

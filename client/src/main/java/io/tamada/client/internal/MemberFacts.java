@@ -6,13 +6,16 @@ import io.tamada.dcs.JsonException;
 import io.tamada.dcs.Timestamps;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
@@ -35,8 +38,7 @@ public record MemberFacts(MemberStatus member, MemberReport report, @Nullable Du
         return concurrently(members, member -> of(member, api, time));
     }
 
-    public static <T> List<T> concurrently(
-            List<MemberStatus> members, Function<MemberStatus, T> request) {
+    public static <M, T> List<T> concurrently(List<M> members, Function<M, T> request) {
         try (ExecutorService all = PlatformThreads.pool("member-call")) {
             List<Future<T>> asked =
                     members.stream().map(m -> all.submit(() -> request.apply(m))).toList();
@@ -107,5 +109,22 @@ public record MemberFacts(MemberStatus member, MemberReport report, @Nullable Du
     static long versionNumber(String dotted) {
         long[] parts = Arrays.stream(dotted.split("\\.", -1)).mapToLong(Long::parseLong).toArray();
         return parts[0] * 10_000 + (parts.length == 2 ? parts[1] : parts[1] * 100 + parts[2]);
+    }
+
+    /// Reads changes in the form of `pending_restart_reason`.
+    public static PendingRestart pendingRestart(@Nullable Object reasons) {
+        Map<String, PendingRestart.Change> changes = new HashMap<>();
+        if (reasons instanceof Map<?, ?> all) {
+            all.forEach((name, value) -> {
+                if (value instanceof Map<?, ?> values) {
+                    changes.put(
+                            String.valueOf(name),
+                            new PendingRestart.Change(
+                                    Objects.toString(values.get("old_value"), "?"),
+                                    Objects.toString(values.get("new_value"), "?")));
+                }
+            });
+        }
+        return new PendingRestart(changes);
     }
 }

@@ -27,6 +27,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
     /// @throws InvalidRequest when it would be refused
     public List<RestartStep> plan() {
         MemberOperations.requireVersion(options.olderThan());
+        awaitConfig();
         GroupView view = access.dcs().read();
         List<MemberStatus> needed = new ArrayList<>();
         for (MemberFacts facts : access.facts(view.members())) {
@@ -40,6 +41,21 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
             }
         }
         return new RollingPlan(view, needed).steps();
+    }
+
+    private void awaitConfig() {
+        ConfigWait wait =
+                ConfigWait.await(
+                        access,
+                        List.of(access.dcs().read()),
+                        _ -> true,
+                        member -> !options.all() && !member.isRestartPending());
+        if (!options.all() && !wait.result().isSuccess()) {
+            throw new InvalidRequest(
+                    wait.result().message()
+                            + "; it is unknown which members need a restart, so none was restarted");
+        }
+        wait.warn();
     }
 
     private boolean needsRestart(MemberFacts facts) {

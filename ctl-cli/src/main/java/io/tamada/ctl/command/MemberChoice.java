@@ -7,6 +7,7 @@ import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.MemberStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Selects the members for a command: by role, by name or interactively.
@@ -23,10 +24,7 @@ public record MemberChoice(
     /// Reads the cluster and prints its members.
     static MemberChoice among(Ctl ctl, ClusterClient cluster, RoleFilter role, List<String> names) {
         List<ClusterSnapshot> groups = cluster.snapshots();
-        List<MemberStatus> candidates =
-                groups.stream()
-                        .flatMap(g -> g.members().stream().filter(m -> role.includes(g, m)))
-                        .toList();
+        List<MemberStatus> candidates = withRole(groups, role);
         if (candidates.isEmpty() && names.isEmpty()) {
             throw new CtlError(
                     cluster.scope()
@@ -37,6 +35,23 @@ public record MemberChoice(
         }
         ctl.showMembers(cluster, groups);
         return new MemberChoice(ctl, cluster, role, groups, candidates);
+    }
+
+    private static List<MemberStatus> withRole(List<ClusterSnapshot> groups, RoleFilter role) {
+        return groups.stream()
+                .flatMap(g -> g.members().stream().filter(m -> role.includes(g, m)))
+                .toList();
+    }
+
+    /// Reads the cluster again, and prints nothing.
+    MemberChoice reread() {
+        List<ClusterSnapshot> now = cluster.snapshots();
+        return new MemberChoice(ctl, cluster, role, now, withRole(now, role));
+    }
+
+    /// Matches these members in a later snapshot.
+    static Predicate<MemberStatus> sameAs(List<MemberStatus> members) {
+        return later -> members.stream().anyMatch(m -> m.name().equals(later.name()));
     }
 
     /// The candidates with these names. Other names cause a warning, or an error with

@@ -136,12 +136,21 @@ final class RestartCommand extends CtlCommand {
                                     "now");
         }
         OffsetDateTime at = TimeText.schedule(when == null ? "" : when, ctl.host().zone());
+        Outcome known = Outcome.DONE;
+        if (pending && at == null) {
+            OperationResult applied = target.awaitConfig(MemberChoice.sameAs(chosen));
+            ctl.remark(applied.message());
+            known = applied.outcome();
+            choice = choice.reread();
+            chosen = choice.candidates().stream().filter(MemberChoice.sameAs(chosen)).toList();
+        }
         chosen = narrowed(chosen, at == null);
         if (chosen.isEmpty()) {
-            ctl.remark("No member has a pending restart");
+            ctl.remark(
+                    known.isSuccess() ? "No member has a pending restart" : "No member was restarted");
             // A script that answers the prompts of patronictl waits for them.
             if (!ctl.asPatronictl()) {
-                return Outcome.DONE;
+                return known;
             }
         }
         MemberChoice.confirm(ctl, force, "restart", question(chosen, at));
@@ -152,7 +161,11 @@ final class RestartCommand extends CtlCommand {
         if (force) {
             request = request.replacingScheduled();
         }
-        return target.prepare().restart(choice.groups(), chosen::contains, request).run().outcome();
+        return target.prepare()
+                .restart(choice.groups(), chosen::contains, request)
+                .run()
+                .outcome()
+                .worse(known);
     }
 
     private Outcome rollingRestart() {

@@ -172,6 +172,37 @@ class ClusterClientTest {
         assertThat(writes.lost()).isEmpty();
     }
 
+    @Test
+    void aRestartRightAfterAChangeAppliesIt() throws Exception {
+        Cluster cluster =
+                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
+        ClusterClient client = client(cluster);
+
+        changeMaxConnections(client, 70);
+        assertThat(client.rollingRestart(RollingRestartOptions.NEEDED).message())
+                .isEqualTo("Rolling restart is complete");
+        assertApplied(cluster, client, "70");
+
+        assertThat(client.pause().outcome()).isEqualTo(Outcome.DONE);
+        Member standby = cluster.membersExcept(cluster.awaitPrimary()).getFirst();
+        changeMaxConnections(client, 80);
+        assertThat(standby.rest().post("/restart", Map.of("restart_pending", true)).body())
+                .isEqualTo("restarted successfully");
+        assertThat(standby.query("SHOW max_connections")).isEqualTo("80");
+
+        changeMaxConnections(client, 90);
+        assertThat(client.restart(standby.name(), RestartOptions.NOW.ifPending()).outcome())
+                .isEqualTo(Outcome.DONE);
+        assertThat(standby.query("SHOW max_connections")).isEqualTo("90");
+
+        changeMaxConnections(client, 100);
+        assertThat(client.awaitConfig(_ -> true).outcome()).isEqualTo(Outcome.DONE);
+        assertThat(client.members())
+                .allSatisfy(member ->
+                        assertThat(member.details().pendingRestart().reasons().toString())
+                                .contains("100"));
+    }
+
     private static void changeMaxConnections(ClusterClient client, int value) {
         assertThat(
                         client.editConfig(
@@ -182,11 +213,6 @@ class ClusterClientTest {
                                                         Map.of("max_connections", value))))
                                 .outcome())
                 .isEqualTo(Outcome.DONE);
-        Eventually.await(
-                "a restart is pending",
-                () ->
-                        client.members().stream()
-                                .allMatch(member -> member.details().isRestartPending()));
     }
 
     private static void assertApplied(Cluster cluster, ClusterClient client, String value)

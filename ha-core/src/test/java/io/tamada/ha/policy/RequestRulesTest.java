@@ -58,6 +58,11 @@ class RequestRulesTest {
     }
 
     @Test
+    void a_restart_has_the_configuration_that_arrives_in_the_same_cycle() {
+        given().notConfigured().request(RESTART).turn().passes(Rule.CONFIGURE).ends(Rule.RESTART);
+    }
+
+    @Test
     void a_restart_may_have_its_own_limit() {
         Turn turn =
                 given().request(

@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -179,6 +180,15 @@ public final class Configuration implements AutoCloseable {
     /// Waits until the trials in progress have ended and their result is installed.
     public boolean awaitInstalled(Deadline by) throws InterruptedException {
         return gate.trials.awaitIdle(by);
+    }
+
+    /// Returns what this configuration leaves pending; empty until it has been tried and installed.
+    public Optional<PendingRestart> pendingRestart(ClusterSettings cluster) {
+        return gate.trials.hasEnded(cluster)
+                        && !memory.files.areOutdated()
+                        && !writer.lock.isLocked()
+                ? Optional.of(memory.files.pendingRestart())
+                : Optional.empty();
     }
 
     /// One attempt to start the server.

@@ -33,7 +33,7 @@ final class Trials implements AutoCloseable {
     private record Question(
             Map<MemberRole, Candidate> candidates, String program, boolean trialStart) {}
 
-    private record Request(PostgresInstance instance, Question question) {}
+    private record Request(PostgresInstance instance, ClusterSettings cluster, Question question) {}
 
     /// @param delay the time until the trial is repeated, unless all verdicts are final
     private record Answer(
@@ -81,7 +81,7 @@ final class Trials implements AutoCloseable {
         Question question = question(instance, cluster);
         synchronized (this) {
             Request before = latest;
-            latest = new Request(instance, question);
+            latest = new Request(instance, cluster, question);
             if (before == null || !before.question().equals(question)) {
                 repeat();
             }
@@ -138,6 +138,11 @@ final class Trials implements AutoCloseable {
         return worker.awaitIdle(by);
     }
 
+    /// Whether this configuration was submitted last, and the listener has returned from its trial.
+    synchronized boolean hasEnded(ClusterSettings cluster) {
+        return latest != null && latest.cluster().equals(cluster) && !worker.isRunning();
+    }
+
     /// Returns the newest verdict, which may be that of earlier settings; null before the first.
     synchronized @Nullable Verdict verdict(MemberRole role) {
         return answer == null
@@ -162,7 +167,7 @@ final class Trials implements AutoCloseable {
     /// Tries settings on the caller's thread, and installs nothing.
     Map<MemberRole, Verdict> check(PostgresInstance instance, ClusterSettings cluster)
             throws InterruptedException {
-        return judge(new Request(instance, question(instance, cluster)));
+        return judge(new Request(instance, cluster, question(instance, cluster)));
     }
 
     private Map<MemberRole, Verdict> judge(Request request) throws InterruptedException {

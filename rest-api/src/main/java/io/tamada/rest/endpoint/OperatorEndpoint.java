@@ -4,7 +4,9 @@ import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.OperatorRequest.Outcome;
+import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.Values;
+import io.tamada.rest.HostProgram;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;
@@ -23,12 +25,17 @@ final class OperatorEndpoint {
     private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(60);
 
     private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CONFIGURATION_WAIT = Duration.ofSeconds(30);
 
     private final HaNode node;
+    private final StoreCommands store;
+    private final HostProgram program;
     private final int bytesMax;
 
-    OperatorEndpoint(HaNode node, int bytesMax) {
+    OperatorEndpoint(HaNode node, StoreCommands store, HostProgram program, int bytesMax) {
         this.node = node;
+        this.store = store;
+        this.program = program;
         this.bytesMax = bytesMax;
     }
 
@@ -40,12 +47,7 @@ final class OperatorEndpoint {
                             body, node.status().settings().paused(), node.time().wall())) {
                         case RestartRequests.Parsed.Refused(int status, String text) ->
                                 Response.text(status, text);
-                        case RestartRequests.Parsed.Now(var filter) ->
-                                asked(
-                                        new OperatorRequest.Restart(filter),
-                                        Response.text(200, "restarted successfully"),
-                                        "restart",
-                                        timeout(filter.timeout()));
+                        case RestartRequests.Parsed.Now(var filter) -> restartNow(filter);
                         case RestartRequests.Parsed.Later(var filter, var at) ->
                                 asked(
                                         new OperatorRequest.ScheduleRestart(filter, at),
@@ -54,6 +56,28 @@ final class OperatorEndpoint {
                                         timeout(null));
                     };
         };
+    }
+
+    private Response restartNow(RestartFilter filter) throws InterruptedException {
+        if (filter.onlyPending() && !store.awaitCurrent(this::showsPending, CONFIGURATION_WAIT)) {
+            return Response.text(
+                    503,
+                    "cannot check the restart conditions: the configuration was not applied within "
+                            + CONFIGURATION_WAIT.toSeconds()
+                            + " seconds");
+        }
+        return asked(
+                new OperatorRequest.Restart(filter),
+                Response.text(200, "restarted successfully"),
+                "restart",
+                timeout(filter.timeout()));
+    }
+
+    /// The engine refuses a conditional restart of a server that is busy or does not respond.
+    private boolean showsPending(HaStatus status) {
+        return status.task() != null
+                || status.postgres().running() == null
+                || program.hasApplied(status);
     }
 
     /// Returns the timeout for a command.

@@ -168,13 +168,15 @@ public final class ReadEndpoints {
     }
 
     Response live(Request request) {
+        HaStatus status = node.status();
         Map<String, @Nullable Object> document =
                 LiveJson.of(
-                        node.status(),
+                        status,
                         node.time().wall(),
                         node.time().nanos(),
                         ProcessHandle.current().pid());
         document.put("server_outdated", program.isServerOutdated());
+        document.put("config", LiveJson.config(status, program.hasApplied(status)));
         return Response.json(200, document);
     }
 

@@ -68,7 +68,7 @@ public final class Routes implements AutoCloseable {
         trend = new Trend(node);
         operations = new Operations(node.time(), bytesMax);
         StoreCommands store = new StoreCommands(node);
-        OperatorEndpoint operator = new OperatorEndpoint(node, bytesMax);
+        OperatorEndpoint operator = new OperatorEndpoint(node, store, program, bytesMax);
         ConfigReviewEndpoint review = new ConfigReviewEndpoint(program, bytesMax);
         configCheck = new Turns(1, review::check);
         healthChecks();
@@ -197,7 +197,7 @@ public final class Routes implements AutoCloseable {
         read(
                 "/live",
                 Operation.of(
-                                "Returns the remaining lease time, the running task and the last decision.")
+                                "Returns the remaining lease time, the running task, the last decision, and whether the configuration is applied.")
                         .answers(200, "The current state."),
                 reads::live);
         read(
@@ -302,7 +302,7 @@ public final class Routes implements AutoCloseable {
                 "/restart",
                 Operation.of("Restarts PostgreSQL or schedules a restart.")
                         .body(
-                                "Optional: `timeout`, `schedule`, and the conditions `role`, `postgres_version` and `restart_pending`.")
+                                "Optional: `timeout`, `schedule`, and the conditions `role`, `postgres_version` and `restart_pending`. The last waits up to 30 s until the member has applied the configuration.")
                         .answers(200, "Restarted.")
                         .answers(202, "Scheduled.")
                         .answers(400, "The body contains an invalid key or value.")

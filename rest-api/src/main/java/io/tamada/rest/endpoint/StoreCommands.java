@@ -1,6 +1,7 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
@@ -47,14 +48,31 @@ final class StoreCommands {
     /// Waits until this member's view includes the write, so that a subsequent read returns it.
     /// Returns after the timeout regardless; the write is applied either way.
     void awaitSeen(Predicate<ClusterView> written, Duration atMost) {
+        boolean _ =
+                awaitStatus(
+                        status -> status.view() != null && written.test(status.view()),
+                        Deadline.after(node.time(), atMost));
+    }
+
+    /// Has the engine read the DCS, and waits for a status from then on that meets the condition.
+    ///
+    /// @return false on timeout
+    boolean awaitCurrent(Predicate<HaStatus> condition, Duration atMost)
+            throws InterruptedException {
         Deadline by = Deadline.after(node.time(), atMost);
-        ClusterView view = node.status().view();
-        while ((view == null || !written.test(view))
-                && !by.hasPassed()
-                && !Thread.currentThread().isInterrupted()) {
+        node.wake(WakeReason.REQUEST);
+        HaStatus _ = node.freshStatus(atMost);
+        return awaitStatus(condition, by);
+    }
+
+    private boolean awaitStatus(Predicate<HaStatus> condition, Deadline by) {
+        while (!condition.test(node.status())) {
+            if (by.hasPassed() || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            view = node.status().view();
         }
+        return true;
     }
 
     /// Explains the refusal of a conditional write. A DCS also refuses for its quota or its

@@ -52,6 +52,19 @@ public final class LiveJson {
         return doc;
     }
 
+    /// Returns how far the member has come with the dynamic configuration. A hash of the content
+    /// would help to guess the secrets in it, so the revision of its key identifies it.
+    public static Map<String, Object> config(HaStatus status, boolean applied) {
+        ClusterView view = status.view();
+        Map<String, Object> config = new LinkedHashMap<>();
+        config.put(
+                "revision",
+                view == null || view.config() == null ? "" : view.config().revision().value());
+        config.put("applied", applied);
+        config.put("pending_restart_reason", StatusJson.reasons(status.pendingRestart()));
+        return config;
+    }
+
     /// Returns the remaining lease time, or null if this member does not hold the lease.
     private static @Nullable Map<String, Object> lease(HaStatus status, long now) {
         Long expiry = status.leaseEdgeNanos();

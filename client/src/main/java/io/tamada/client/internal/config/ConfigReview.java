@@ -4,6 +4,7 @@ import io.tamada.client.ConfigCheck;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.MemberFacts;
 import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.RollingPlan;
 import io.tamada.configuration.ConfigDifference;
@@ -18,7 +19,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Checks a change of the dynamic configuration, here and on the members, without making it.
 ///
@@ -64,7 +64,7 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
                     if (MemberReplies.json(reply) instanceof Map<?, ?> answer
                             && answer.containsKey("rejected")) {
                         findings = findings(answer);
-                        PendingRestart restart = restart(answer.get("restart"));
+                        PendingRestart restart = MemberFacts.pendingRestart(answer.get("restart"));
                         if (restart.isPending()) {
                             restarts.put(member.name().value(), restart);
                         }
@@ -124,21 +124,5 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
         return List.of(404, 405, 501).contains(reply.statusOrZero())
                 ? member.software() + " cannot try a configuration"
                 : reply.details();
-    }
-
-    private static PendingRestart restart(@Nullable Object reasons) {
-        Map<String, PendingRestart.Change> changes = new HashMap<>();
-        if (reasons instanceof Map<?, ?> all) {
-            all.forEach((name, value) -> {
-                if (value instanceof Map<?, ?> values) {
-                    changes.put(
-                            String.valueOf(name),
-                            new PendingRestart.Change(
-                                    String.valueOf(values.get("old_value")),
-                                    String.valueOf(values.get("new_value"))));
-                }
-            });
-        }
-        return new PendingRestart(changes);
     }
 }

@@ -73,7 +73,13 @@ public record RequestRules(DecisionContext d, ClusterView view) {
             if (obstacle != null) {
                 return refuse(id, Reason.FAILED, obstacle);
             }
-        } else if (!matches(server, filter)) {
+        }
+        // The request may arrive in the same cycle as the change that it is meant to apply.
+        Decision configure = CommonRules.configure(d);
+        if (configure != null) {
+            return configure;
+        }
+        if (server != null && !matches(server, filter)) {
             return refuse(id, Reason.CONDITIONS_NOT_MET, "restart conditions are not satisfied");
         }
         Decision duty = SyncStandbyRelease.request(d, view);

@@ -1,0 +1,174 @@
+package io.tamada.client.internal;
+
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Versioned;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Follows one member until it has applied the configuration, and its key shows which changes need
+/// a restart.
+///
+/// A member reports that in `GET /live`. Patroni and earlier releases do not, but apply what one
+/// cycle has read from the DCS before they begin the next.
+final class ConfigProgress {
+
+    /// A server in another state has no pending restart, and gets the configuration when it starts.
+    private static final Set<String> UP =
+            Set.of(
+                    PostgresState.RUNNING.text(),
+                    PostgresState.STARTING.text(),
+                    PostgresState.RESTARTING.text());
+
+    private static final Set<String> REJECTIONS =
+            Set.of("configuration_rejected", "setting_rejected");
+
+    /// The read before the wait, one that has seen the configuration, and that of the next cycle.
+    private static final int READS = 3;
+
+    /// Patroni also reads the DCS for `GET /cluster`, and earlier releases try a configuration in
+    /// the background. So they get `loop_wait` and this much, however often they have read it.
+    private static final Duration APPLYING = Duration.ofSeconds(5);
+
+    /// What a member has said.
+    sealed interface Answer {}
+
+    private record Silent(String problem) implements Answer {}
+
+    private record Reported(ConfigDocument live) implements Answer {}
+
+    /// @param config the dynamic configuration that it has read; null if it was not asked or did
+    ///   not say
+    private record Unreported(MemberReport status, @Nullable ConfigDocument config)
+            implements Answer {}
+
+    private final ClusterAccess access;
+    private final Set<Object> reads = new HashSet<>();
+    private MemberStatus member;
+    private boolean needsProof;
+    private boolean ended;
+    private @Nullable String doubt;
+
+    /// @param needsProof false to wait only if the member shows that it is behind
+    ConfigProgress(ClusterAccess access, MemberStatus member, boolean needsProof) {
+        this.access = access;
+        this.member = member;
+        this.needsProof = needsProof;
+        ended = !UP.contains(member.state());
+    }
+
+    /// Returns the member's key as it was last read.
+    MemberStatus member() {
+        return member;
+    }
+
+    boolean hasEnded() {
+        return ended;
+    }
+
+    /// Returns why the member is not known to have applied the configuration; null if it is.
+    @Nullable String doubt() {
+        return ended
+                ? doubt
+                : "Member %s has not confirmed that it has applied the configuration"
+                        .formatted(member.name());
+    }
+
+    Answer ask() {
+        RestReply live = access.api().get(member, "live");
+        if (!(live instanceof RestReply.Answered)) {
+            return new Silent(live.details());
+        }
+        ConfigDocument document = ConfigDocument.of(live.report().document());
+        if (document.at("config", "applied") != null) {
+            return new Reported(document);
+        }
+        MemberReport status = access.api().get(member, "patroni").report();
+        return status.problem() != null
+                ? new Silent(status.problem())
+                : new Unreported(status, needsProof ? null : config());
+    }
+
+    private @Nullable ConfigDocument config() {
+        RestReply reply = access.api().get(member, "config");
+        MemberReport parsed = reply.report();
+        return reply.statusOrZero() == 200 && parsed.problem() == null
+                ? ConfigDocument.of(parsed.document())
+                : null;
+    }
+
+    /// @param group as read after the answer
+    /// @param waited since the wait began
+    void update(Answer answer, GroupView group, Duration waited) {
+        member = Objects.requireNonNullElse(group.view().member(member.name()), member);
+        ended =
+                !UP.contains(member.state())
+                        || switch (answer) {
+                            case Silent(String problem) -> {
+                                doubt =
+                                        needsProof
+                                                ? "Member %s is unreachable: %s"
+                                                        .formatted(member.name(), problem)
+                                                : null;
+                                yield true;
+                            }
+                            case Reported(ConfigDocument live) -> isOver(live, group);
+                            case Unreported(MemberReport status, ConfigDocument config) ->
+                                    isOver(status, config, group, waited);
+                        };
+        needsProof = true;
+    }
+
+    private boolean isOver(ConfigDocument live, GroupView group) {
+        Versioned<ConfigDocument> stored = group.view().config();
+        boolean applied =
+                Boolean.TRUE.equals(live.at("config", "applied"))
+                        && (stored == null ? "" : stored.revision().value())
+                                .equals(live.at("config", "revision"))
+                        && isPublished(live.at("config", "pending_restart_reason"));
+        if (applied && needsProof) {
+            Alarm.parse(live.at("alarms"), null).stream()
+                    .filter(alarm -> REJECTIONS.contains(alarm.code()))
+                    .forEach(alarm ->
+                            access.progress().warning(member.name() + ": " + alarm.text()));
+        }
+        return applied || (!needsProof && !isRunning(live.at("state")));
+    }
+
+    private boolean isOver(
+            MemberReport status,
+            @Nullable ConfigDocument config,
+            GroupView group,
+            Duration waited) {
+        boolean published =
+                status.flag("pending_restart") == member.isRestartPending()
+                        && isPublished(status.document().get("pending_restart_reason"));
+        Object read = status.document().get("dcs_last_seen");
+        if (read != null) {
+            reads.add(read);
+        }
+        if (!needsProof) {
+            return !isRunning(status.state())
+                    || (published
+                            && (config == null || config.equals(group.settings().document())));
+        }
+        // An old Patroni does not report its reads.
+        return published
+                && (read == null || reads.size() >= READS)
+                && waited.compareTo(group.settings().timings().loopWait().plus(APPLYING)) >= 0;
+    }
+
+    private boolean isPublished(@Nullable Object reasons) {
+        return member.pendingRestart().equals(MemberFacts.pendingRestart(reasons));
+    }
+
+    private static boolean isRunning(@Nullable Object state) {
+        return PostgresState.RUNNING.text().equals(state);
+    }
+}

@@ -1,0 +1,112 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.ha.model.MemberStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/// Waits until members have applied the configuration, for an operation that reads their pending
+/// restarts.
+///
+/// Proof takes a Patroni member up to two cycles. An operation needs it before it leaves a member
+/// out. A member that it restarts anyway is waited for only if it shows that it is behind.
+public final class ConfigWait {
+
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    /// Added to two cycles, for the trial of a configuration on a busy host.
+    private static final Duration SLACK = Duration.ofSeconds(30);
+
+    private record Group(GroupView seen, List<ConfigProgress> members) {}
+
+    private final ClusterAccess access;
+    private final List<Group> groups = new ArrayList<>();
+    private final long begun;
+
+    private ConfigWait(ClusterAccess access) {
+        this.access = access;
+        begun = access.time().nanos();
+    }
+
+    /// Waits for the chosen members of all groups at once.
+    public static ConfigWait await(
+            ClusterAccess access,
+            List<GroupView> seen,
+            Predicate<MemberStatus> chosen,
+            Predicate<MemberStatus> needsProof) {
+        ConfigWait wait = new ConfigWait(access);
+        for (GroupView group : seen) {
+            wait.groups.add(
+                    new Group(
+                            group,
+                            group.members().stream()
+                                    .filter(chosen)
+                                    .map(m -> new ConfigProgress(access, m, needsProof.test(m)))
+                                    .toList()));
+        }
+        Duration loopWait =
+                seen.stream()
+                        .map(group -> group.settings().timings().loopWait())
+                        .max(Comparator.naturalOrder())
+                        .orElse(Duration.ZERO);
+        boolean _ =
+                access.await(
+                        "Waiting until the members have applied the configuration",
+                        loopWait.multipliedBy(2).plus(SLACK),
+                        POLL,
+                        wait::poll);
+        return wait;
+    }
+
+    private boolean poll() {
+        boolean ended = true;
+        for (Group group : groups) {
+            List<ConfigProgress> open =
+                    group.members().stream().filter(m -> !m.hasEnded()).toList();
+            if (!open.isEmpty()) {
+                Duration waited = Duration.ofNanos(access.time().nanos() - begun);
+                List<ConfigProgress.Answer> answers =
+                        MemberFacts.concurrently(open, ConfigProgress::ask);
+                GroupView now = access.dcs().read(group.seen().group());
+                for (int i = 0; i < open.size(); i++) {
+                    open.get(i).update(answers.get(i), now, waited);
+                }
+                ended &= open.stream().allMatch(ConfigProgress::hasEnded);
+            }
+        }
+        return ended;
+    }
+
+    /// Returns the keys of the chosen members after the wait, by group.
+    public List<List<MemberStatus>> members() {
+        return groups.stream()
+                .map(group -> group.members().stream().map(ConfigProgress::member).toList())
+                .toList();
+    }
+
+    /// Returns [Outcome#DONE], or [Outcome#UNKNOWN] with the members that are in doubt.
+    public OperationResult result() {
+        List<String> doubts =
+                groups.stream()
+                        .flatMap(group -> group.members().stream())
+                        .map(ConfigProgress::doubt)
+                        .filter(Objects::nonNull)
+                        .toList();
+        return doubts.isEmpty()
+                ? new OperationResult(Outcome.DONE, "")
+                : new OperationResult(Outcome.UNKNOWN, String.join("; ", doubts));
+    }
+
+    /// Passes the doubts to the progress listener, for an operation that goes on in spite of them.
+    public void warn() {
+        OperationResult result = result();
+        if (!result.isSuccess()) {
+            access.progress().warning(result.message());
+        }
+    }
+}

@@ -1,0 +1,238 @@
+package io.tamada.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.client.ClusterClient;
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.RestartOptions;
+import io.tamada.client.RollingRestartOptions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Restarts right after a change of the configuration, which no member has seen yet.
+class RestartAfterEditTest {
+
+    private static final List<String> MEMBERS = List.of("pg0", "pg1");
+    private static final String NOTHING = "{}";
+    private static final String RAISED =
+            "{\"max_connections\":{\"old_value\":\"100\",\"new_value\":\"120\"}}";
+    private static final String ROLLING = "restart batman --rolling --dry-run";
+    private static final String PENDING = "--strict-exit restart batman --pending --force";
+    private static final String PLAN = "1. restart standby pg1\n2. switch over from pg0";
+
+    @TempDir Path home;
+    Bench bench;
+
+    @BeforeEach
+    void begin() {
+        bench = new Bench(home).pair().reporting();
+        for (String member : MEMBERS) {
+            bench.api(member)
+                    .answer("POST /restart", 200, "restarted successfully")
+                    .answer("GET /config", 200, bench.valueOf("config"));
+            bench.applied(bench.api(member), NOTHING, "");
+        }
+        bench.key("config", "{\"postgresql\":{\"parameters\":{\"max_connections\":120}}}");
+        eachSecond(_ -> {});
+    }
+
+    @AfterEach
+    void end() {
+        bench.close();
+    }
+
+    /// Passes the seconds for which the tool has waited.
+    private void eachSecond(IntConsumer action) {
+        long begun = bench.time.nanos();
+        bench.whileWaiting(
+                1000, () -> action.accept((int) ((bench.time.nanos() - begun) / 1_000_000_000)));
+    }
+
+    private void publish(String member, String state, String pending) {
+        bench.key(
+                "members/" + member,
+                "{\"api_url\":\"%s\",\"state\":\"%s\",\"role\":\"%s\",\"pending_restart\":%s,\"pending_restart_reason\":%s}"
+                        .formatted(
+                                bench.api(member).url(),
+                                state,
+                                member.equals("pg0") ? "primary" : "replica",
+                                !pending.equals(NOTHING),
+                                pending));
+    }
+
+    /// The members apply the change in the first second, and publish the result in the second.
+    private void membersApplyIt() {
+        eachSecond(second -> {
+            for (String member : MEMBERS) {
+                if (second == 1) {
+                    bench.applied(bench.api(member), RAISED, "");
+                } else if (second == 2) {
+                    publish(member, "running", RAISED);
+                }
+            }
+        });
+    }
+
+    /// Patroni reads the change in one cycle and applies it afterwards. The next publishes it.
+    ///
+    /// @param cycle in seconds
+    /// @param read how often it reads the DCS, which `GET /cluster` does too
+    private void patroniAppliesIt(int cycle, int read) {
+        IntConsumer at =
+                second -> {
+                    String pending = second > cycle ? RAISED : NOTHING;
+                    String status =
+                            "{\"state\":\"running\",\"dcs_last_seen\":%d,\"pending_restart\":%s,\"pending_restart_reason\":%s}"
+                                    .formatted(second / read * read, second > cycle, pending);
+                    for (String member : MEMBERS) {
+                        bench.api(member)
+                                .answer("GET /live", 503, status)
+                                .answer("GET /patroni", 200, status);
+                        if (second == 2 * cycle) {
+                            publish(member, "running", RAISED);
+                        }
+                    }
+                };
+        at.accept(0);
+        eachSecond(at);
+    }
+
+    private static List<String> restarted(Bench.Ran ran) {
+        return ran.out()
+                .lines()
+                .filter(line -> line.startsWith("Success"))
+                .map(line -> line.substring(line.length() - 3))
+                .toList();
+    }
+
+    @Test
+    void aRollingRestartIsPlannedWithTheChange() {
+        membersApplyIt();
+
+        assertThat(bench.run(ROLLING).out()).contains(PLAN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {PENDING, "restart batman --force"})
+    void theStandbyRestartsBeforeThePrimary(String command) {
+        membersApplyIt();
+
+        Bench.Ran ran = bench.run(command);
+
+        assertThat(restarted(ran)).containsExactly("pg1", "pg0");
+        assertThat(ran.code()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {PENDING, "restart batman --force"})
+    void patroniMembersAreWaitedFor(String command) {
+        patroniAppliesIt(10, 10);
+
+        assertThat(restarted(bench.run(command))).containsExactly("pg1", "pg0");
+    }
+
+    @Test
+    void aPatroniMemberWhoseCycleIsLateIsWaitedFor() {
+        patroniAppliesIt(18, 18);
+
+        assertThat(bench.run(ROLLING).out()).contains(PLAN);
+    }
+
+    @Test
+    void readsForMonitoringAreNotTakenForCycles() {
+        patroniAppliesIt(10, 1);
+
+        assertThat(bench.run(ROLLING).out()).contains(PLAN);
+    }
+
+    @Test
+    void aPatroniMemberThatShowsTheConfigurationRestartsAtOnce() {
+        patroniAppliesIt(10, 10);
+        bench.api("pg1").answer("GET /config", 200, bench.valueOf("config"));
+        long before = bench.time.nanos();
+
+        assertThat(restarted(bench.run("restart batman pg1 --force"))).containsExactly("pg1");
+        assertThat(bench.time.nanos()).isEqualTo(before);
+    }
+
+    @Test
+    void theLibraryAsksOneMemberAfterItHasAppliedTheChange() {
+        patroniAppliesIt(10, 10);
+        bench.api("pg1")
+                .effect("POST /restart", () -> bench.key("asked", bench.valueOf("members/pg1")));
+
+        try (ClusterClient client = bench.client()) {
+            assertThat(client.restart("pg1", RestartOptions.NOW.ifPending()).outcome())
+                    .isEqualTo(Outcome.DONE);
+        }
+        assertThat(bench.valueOf("asked")).contains("max_connections");
+    }
+
+    @Test
+    void aMemberThatNeverConfirmsIsNoSuccess() {
+        bench.applied(bench.api("pg0"), NOTHING, "");
+
+        try (ClusterClient client = bench.client()) {
+            OperationResult rolling = client.rollingRestart(RollingRestartOptions.NEEDED);
+            assertThat(rolling.outcome()).isEqualTo(Outcome.REFUSED);
+            assertThat(rolling.message()).contains("pg1 has not confirmed").doesNotContain("pg0");
+            assertThat(client.awaitConfig(_ -> true).outcome()).isEqualTo(Outcome.UNKNOWN);
+        }
+        Bench.Ran ran = bench.run(PENDING);
+        assertThat(ran.code()).isNotZero();
+        assertThat(ran.out())
+                .contains("pg1 has not confirmed")
+                .endsWith("No member was restarted\n");
+        assertThat(bench.api("pg1").commands()).isEmpty();
+
+        Bench.Ran anyway = bench.run("--strict-exit restart batman pg1 --force");
+        assertThat(anyway.code()).isZero();
+        assertThat(anyway.err()).contains("pg1 has not confirmed");
+    }
+
+    @Test
+    void anUnreachableMemberIsReportedAndHoldsBackNoOther() {
+        membersApplyIt();
+        bench.api("pg0").close();
+
+        Bench.Ran ran = bench.run(PENDING.replace("batman", "batman --role replica"));
+        assertThat(restarted(ran)).containsExactly("pg1");
+        assertThat(ran.code()).isZero();
+
+        publish("pg0", "running", NOTHING);
+        ran = bench.run(PENDING);
+        assertThat(restarted(ran)).containsExactly("pg1");
+        assertThat(ran.out()).contains("Member pg0 is unreachable");
+        assertThat(ran.code()).isNotZero();
+    }
+
+    @Test
+    void aServerThatIsDownIsNotWaitedFor() {
+        bench.applied(bench.api("pg0"), NOTHING, "");
+        publish("pg1", "stopped", NOTHING);
+
+        Bench.Ran ran = bench.run(PENDING);
+
+        assertThat(ran.out()).endsWith("No member has a pending restart\n");
+        assertThat(ran.code()).isZero();
+    }
+
+    @Test
+    void whatAMemberHasRejectedIsShown() {
+        bench.applied(bench.api("pg0"), NOTHING, "");
+        bench.applied(
+                bench.api("pg1"),
+                NOTHING,
+                "\"alarms\":[{\"code\":\"setting_rejected\",\"message\":\"max_connections: no\"}],");
+
+        assertThat(bench.run(ROLLING).err()).contains("pg1: max_connections: no");
+    }
+}
