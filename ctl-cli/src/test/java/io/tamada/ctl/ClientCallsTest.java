@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -114,6 +115,22 @@ class ClientCallsTest {
 
         assertThat(edit.run().message()).contains("concurrent changes");
         assertThat(bench.valueOf("config")).isEqualTo("{\"ttl\":40}");
+    }
+
+    @Test
+    void aRefusedChangeNamesNoFallback() {
+        for (Map<String, ?> patch :
+                List.<Map<String, ?>>of(
+                        Map.of("ttl", "soon"),
+                        Map.of("check_timeline", "maybe"),
+                        Map.of("profile", "slow"),
+                        Map.of("slots", Map.of("Bad", Map.of())),
+                        Map.of("ignore_slots", List.of("bad")))) {
+            assertThat(client.editConfig(patch))
+                    .satisfies(
+                            result -> assertThat(result.outcome()).isEqualTo(Outcome.REFUSED),
+                            result -> assertThat(result.message()).contains(patch.keySet()).doesNotContain("using", "ignored"));
+        }
     }
 
     @Test

@@ -648,6 +648,13 @@ class RestServerTest {
     }
 
     @Test
+    void aRefusedConfigurationNamesNoFallback() throws Exception {
+        assertThat(RawHttp.send(address, "PUT", "/config", "{\"ttl\": \"soon\"}").body())
+                .contains("ttl: soon is not")
+                .doesNotContain("using");
+    }
+
+    @Test
     void restartIsHandedOver() throws Exception {
         Answer answer = post("/restart", "");
         assertThat(answer.status()).isEqualTo(200);

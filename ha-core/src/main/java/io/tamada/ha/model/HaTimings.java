@@ -59,7 +59,7 @@ public record HaTimings(Duration ttl, Duration loopWait, Duration retryTimeout) 
 
     private static long raised(String name, long value, long min, List<String> notes) {
         if (value < min) {
-            notes.add(name + "=" + value + " is below the minimum: using " + min);
+            notes.add(name + "=" + value + " is below the minimum of " + min + ": using " + min);
             return min;
         }
         return value;

@@ -13,6 +13,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.settings.Refusals;
 import io.tamada.ha.upgrade.UpgradeCommands;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
@@ -121,8 +122,7 @@ public final class ConfigEndpoint {
                 added(ClusterSettings.mistakes(before), ClusterSettings.mistakes(after));
         if (!mistakes.isEmpty()) {
             return Response.text(
-                    400,
-                    "Invalid configuration; nothing was changed. " + String.join("; ", mistakes));
+                    400, "Invalid configuration; nothing was changed. " + Refusals.of(mistakes));
         }
         if (!request.isAsked(DRY_RUN)) {
             return null;

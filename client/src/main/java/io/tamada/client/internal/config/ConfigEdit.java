@@ -13,6 +13,7 @@ import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.settings.Refusals;
 import io.tamada.ha.upgrade.UpgradeCommands;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -58,7 +59,7 @@ public record ConfigEdit(ClusterDcs dcs) {
                                     .toList();
         }
         if (!problems.isEmpty()) {
-            throw new InvalidRequest(String.join("; ", problems));
+            throw new InvalidRequest(Refusals.of(problems));
         }
         new ConfigPast(access).mark();
         return write(stored, change.after());
