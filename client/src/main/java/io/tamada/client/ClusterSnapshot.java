@@ -94,4 +94,17 @@ public final class ClusterSnapshot {
         }
         return group;
     }
+
+    /// Names the members with their roles and states, and nothing of the configuration.
+    @Override
+    public String toString() {
+        return "ClusterSnapshot[%smembers=%s, paused=%s, fromDcs=%s]"
+                .formatted(
+                        group() == null ? "" : "group=" + group() + ", ",
+                        members().stream()
+                                .map(m -> "%s (%s, %s)".formatted(m.name(), role(m), state(m)))
+                                .toList(),
+                        settings().paused(),
+                        outage == null);
+    }
 }

@@ -22,4 +22,16 @@ public final class Diagnosis {
     public List<Verdict> checks() {
         return List.copyOf(report.checks());
     }
+
+    /// Gives the verdict and the checks that have not passed.
+    @Override
+    public String toString() {
+        return "Diagnosis[%s, findings=%s]"
+                .formatted(
+                        health().summary(),
+                        checks().stream()
+                                .filter(check -> !check.isOk())
+                                .map(check -> check.about() + ": " + check.says())
+                                .toList());
+    }
 }

@@ -66,4 +66,10 @@ public final class Explanation {
     private static List<RecordedStep> steps(List<JournalRecord> records) {
         return records.stream().map(RecordedStep::new).toList();
     }
+
+    @Override
+    public String toString() {
+        return "Explanation[reason=%s, leaderSince=%s, complete=%s]"
+                .formatted(reason(), summary.since(), isComplete());
+    }
 }

@@ -28,4 +28,10 @@ public final class MemberVersions {
     public Optional<String> postgres() {
         return Optional.of(report.serverVersion()).filter(n -> n > 0).map(MemberFacts::dotted);
     }
+
+    @Override
+    public String toString() {
+        return "MemberVersions[patroni=%s, tamada=%s, postgres=%s]"
+                .formatted(patroni, tamada().orElse("none"), postgres().orElse("unknown"));
+    }
 }

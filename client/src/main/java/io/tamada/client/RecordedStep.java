@@ -51,4 +51,10 @@ public final class RecordedStep {
     public long times() {
         return entry.times();
     }
+
+    @Override
+    public String toString() {
+        return "RecordedStep[at=%s, member=%s, rule=%s, decision=%s]"
+                .formatted(at(), member(), rule(), decision());
+    }
 }

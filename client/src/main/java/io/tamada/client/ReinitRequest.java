@@ -33,4 +33,9 @@ public final class ReinitRequest {
     public ReinitRequest cancellingTaskIf(Predicate<MemberStatus> agrees) {
         return new ReinitRequest(fromLeader, false, agrees);
     }
+
+    @Override
+    public String toString() {
+        return "ReinitRequest[fromLeader=%s, cancellingTask=%s]".formatted(fromLeader, force);
+    }
 }

@@ -31,4 +31,10 @@ public final class RestartRequest {
     public RestartRequest replacingScheduled() {
         return new RestartRequest(options, startTimeout, true);
     }
+
+    @Override
+    public String toString() {
+        return "RestartRequest[options=%s, startTimeout=%s, replacesScheduled=%s]"
+                .formatted(options, startTimeout, replacesScheduled);
+    }
 }

@@ -20,4 +20,9 @@ public final class UpgradeCheck {
     public boolean hasSchemaErrors() {
         return schemaErrors;
     }
+
+    @Override
+    public String toString() {
+        return "UpgradeCheck[plan=%s, schemaErrors=%s]".formatted(plan, schemaErrors);
+    }
 }

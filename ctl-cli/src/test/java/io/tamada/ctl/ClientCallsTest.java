@@ -1,17 +1,19 @@
 package io.tamada.ctl;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.client.ClientException;
 import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.ConfigCheck;
 import io.tamada.client.ConfigTrial;
 import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.ReinitRequest;
 import io.tamada.client.RestartOptions;
+import io.tamada.client.RestartRequest;
 import io.tamada.client.StandbySource;
 import io.tamada.client.SwitchoverRequest;
 import io.tamada.client.Verdict;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,8 +132,35 @@ class ClientCallsTest {
             assertThat(client.editConfig(patch))
                     .satisfies(
                             result -> assertThat(result.outcome()).isEqualTo(Outcome.REFUSED),
-                            result -> assertThat(result.message()).contains(patch.keySet()).doesNotContain("using", "ignored"));
+                            result ->
+                                    assertThat(result.message())
+                                            .contains(patch.keySet())
+                                            .doesNotContain("using", "ignored"));
         }
+    }
+
+    @Test
+    void resultsDescribeThemselvesWithoutSecrets() {
+        bench.key(
+                "config", "{\"postgresql\":{\"parameters\":{\"archive_command\":\"put s3cret\"}}}");
+        bench.key(
+                "members/pg1",
+                bench.valueOf("members/pg1").replace("postgres://", "postgres://user:s3cret@"));
+        ClusterSnapshot seen = client.snapshot();
+
+        assertThat(seen.toString()).contains("pg0 (leader, running)", "pg1 (replica, streaming)");
+        assertThat(client.diagnose(seen).toString()).contains("of 2 members healthy");
+        assertThat(
+                        List.<Object>of(
+                                seen,
+                                client.diagnose(seen),
+                                client.explain(seen, seen.members()),
+                                RestartRequest.of(RestartOptions.NOW),
+                                ReinitRequest.DEFAULT))
+                .allSatisfy(value ->
+                        assertThat(value.toString())
+                                .startsWith(value.getClass().getSimpleName() + "[")
+                                .doesNotContain("s3cret"));
     }
 
     @Test

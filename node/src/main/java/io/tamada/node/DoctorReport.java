@@ -47,4 +47,9 @@ public final class DoctorReport {
         return redactor.redacted(
                 Json.compact(found.stream().map(Diagnosis::fields).toList()) + "\n");
     }
+
+    @Override
+    public String toString() {
+        return "DoctorReport[problems=%d, warnings=%d]".formatted(problems(), warnings());
+    }
 }
