@@ -13,8 +13,6 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Tests that start real servers run with `-Pit` only, as in the rest of this build. -->
-    <tests.excludedTags>integration</tests.excludedTags>
   </properties>
 
   <dependencyManagement>
@@ -50,9 +48,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
-        <configuration>
-          <excludedGroups>${tests.excludedTags}</excludedGroups>
-        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -61,11 +56,23 @@
     </plugins>
   </build>
 
+  <!-- In a build of all of Tamada, tests that start servers need `-Pit`. A copy of this project does not need these profiles. -->
   <profiles>
+    <profile>
+      <id>whole-build</id>
+      <activation>
+        <file>
+          <exists>${user.dir}/examples/junit-cluster/pom.xml</exists>
+        </file>
+      </activation>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
     <profile>
       <id>it</id>
       <properties>
-        <tests.excludedTags />
+        <skipTests>false</skipTests>
       </properties>
     </profile>
   </profiles>

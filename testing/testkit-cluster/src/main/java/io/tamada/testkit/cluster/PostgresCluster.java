@@ -104,9 +104,14 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
     /// JUnit calls this method for a registered extension.
     ///
     /// @throws AssertionError if that takes longer than 90 seconds
+    /// @throws IllegalStateException if the tests run as root
     public void start() {
         if (!members.isEmpty()) {
             throw new IllegalStateException("the cluster is already started");
+        }
+        if ("root".equals(System.getProperty("user.name"))) {
+            throw new IllegalStateException(
+                    "PostgreSQL cannot run as root; run the tests as another user, who can write to the project's directory");
         }
         try {
             Path root = Files.createTempDirectory("tamada");
