@@ -87,33 +87,41 @@
     <!-- No optimizing compiler: a test JVM exits before it pays off. -->
     <tests.jvmArguments>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tests.jvmArguments>
 
+    <animal-sniffer.version>1.29.1</animal-sniffer.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <audience-annotations.version>0.15.1</audience-annotations.version>
     <awaitility.version>4.3.0</awaitility.version>
     <checker-qual.version>3.55.1</checker-qual.version>
+    <commons-collections4.version>4.6.0</commons-collections4.version>
     <consul-client.version>1.12.1</consul-client.version>
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.52.0</errorprone.version>
     <extra-enforcer-rules.version>1.12.1</extra-enforcer-rules.version>
     <flyway.version>11.7.2</flyway.version>
+    <google-common-protos.version>2.85.0</google-common-protos.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <gson.version>2.15.0</gson.version>
     <hikari.version>7.1.0</hikari.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
+    <jetbrains-annotations.version>26.1.0</jetbrains-annotations.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <jraft.version>1.4.1</jraft.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
+    <kotlin.version>2.4.21</kotlin.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
-    <metrics.version>4.0.2</metrics.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <okio.version>3.18.2</okio.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <snappy.version>1.1.10.5</snappy.version>
     <spring.version>6.2.19</spring.version>
+    <swagger-annotations.version>1.6.17</swagger-annotations.version>
   </properties>
 
   <dependencyManagement>
@@ -326,6 +334,54 @@
         <version>${checker-qual.version}</version>
       </dependency>
 
+      <!-- Later versions than the client libraries ask for, in what Tamada ships; LinkageTest checks that they fit. They are not in
+           the BOM, because an application must be free to choose, for example, its version of Kotlin. -->
+      <dependency>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>animal-sniffer-annotations</artifactId>
+        <version>${animal-sniffer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.yetus</groupId>
+        <artifactId>audience-annotations</artifactId>
+        <version>${audience-annotations.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-collections4</artifactId>
+        <version>${commons-collections4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains</groupId>
+        <artifactId>annotations</artifactId>
+        <version>${jetbrains-annotations.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bitbucket.b_c</groupId>
+        <artifactId>jose4j</artifactId>
+        <version>${jose4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-stdlib</artifactId>
+        <version>${kotlin.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.okio</groupId>
+        <artifactId>okio-jvm</artifactId>
+        <version>${okio.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.api.grpc</groupId>
+        <artifactId>proto-google-common-protos</artifactId>
+        <version>${google-common-protos.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.swagger</groupId>
+        <artifactId>swagger-annotations</artifactId>
+        <version>${swagger-annotations.version}</version>
+      </dependency>
+
       <!-- Tests. -->
       <dependency>
         <groupId>org.junit</groupId>
@@ -344,12 +400,7 @@
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
       </dependency>
-      <!-- Additional dependencies of a ZooKeeper server. -->
-      <dependency>
-        <groupId>io.dropwizard.metrics</groupId>
-        <artifactId>metrics-core</artifactId>
-        <version>${metrics.version}</version>
-      </dependency>
+      <!-- For a ZooKeeper server. -->
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>

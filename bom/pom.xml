@@ -35,15 +35,18 @@
     <home.url>https://tamada.invalid</home.url>
 
     <bouncycastle.version>1.87</bouncycastle.version>
-    <commons-codec.version>1.22.0</commons-codec.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <commons-lang3.version>3.20.0</commons-lang3.version>
-    <errorprone.version>2.52.0</errorprone.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
+    <disruptor.version>4.0.0</disruptor.version>
+    <errorprone.version>2.53.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <jackson2.version>2.23.0</jackson2.version>
     <jakarta-annotation.version>3.0.0</jakarta-annotation.version>
+    <jctools.version>4.0.7</jctools.version>
     <jna.version>5.19.1</jna.version>
+    <metrics.version>4.2.40</metrics.version>
     <netty.version>4.2.21.Final</netty.version>
     <okhttp.version>5.5.1</okhttp.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -258,6 +261,23 @@
         <groupId>jakarta.annotation</groupId>
         <artifactId>jakarta.annotation-api</artifactId>
         <version>${jakarta-annotation.version}</version>
+      </dependency>
+
+      <!-- JRaft asks for versions of 2017 and 2018. -->
+      <dependency>
+        <groupId>com.lmax</groupId>
+        <artifactId>disruptor</artifactId>
+        <version>${disruptor.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jctools</groupId>
+        <artifactId>jctools-core</artifactId>
+        <version>${jctools.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dropwizard.metrics</groupId>
+        <artifactId>metrics-core</artifactId>
+        <version>${metrics.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
