@@ -58,6 +58,11 @@
       <artifactId>tamada-dcs-kubernetes</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- The libraries bring it into lib/, so it must not have the scope `provided` as in the other modules. -->
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
     <!-- For the tests that check all modules. -->
     <dependency>
       <groupId>io.tamada</groupId>
@@ -87,11 +92,6 @@
       <scope>test</scope>
     </dependency>
     <!-- For the ZooKeeper server that the tests run as a separate process. -->
-    <dependency>
-      <groupId>io.dropwizard.metrics</groupId>
-      <artifactId>metrics-core</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
@@ -140,6 +140,9 @@
                 <fileset>
                   <directory>${project.build.directory}/tamada</directory>
                 </fileset>
+                <fileset>
+                  <directory>${project.build.directory}/licenses</directory>
+                </fileset>
               </filesets>
             </configuration>
           </execution>
@@ -167,13 +170,27 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- All that lib/ may hold: some of its jars have the scope `test` or `provided` here. -->
           <execution>
-            <id>class-path</id>
+            <id>licenses</id>
+            <phase>package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
             <configuration>
-              <includeScope>test</includeScope>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>io.tamada</excludeGroupIds>
+              <includes>**/*LICENSE*,**/*NOTICE*</includes>
+              <excludes>**/*.class</excludes>
+              <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+              <stripType>true</stripType>
+              <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
         </executions>
@@ -204,6 +221,7 @@
             </goals>
             <configuration>
               <finalName>tamada-${project.version}</finalName>
+              <tarLongFileMode>gnu</tarLongFileMode>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
               <descriptors>

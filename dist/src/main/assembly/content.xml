@@ -27,6 +27,15 @@
       <outputDirectory>docs</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
+    <fileSet>
+      <directory>target/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+      <includes>
+        <include>**/*LICENSE*</include>
+        <include>**/*NOTICE*</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
     <!-- Missing in a build without the lease guard. -->
     <fileSet>
       <directory>../pg-manager/target/native</directory>
@@ -40,6 +49,11 @@
   <files>
     <file>
       <source>../LICENSE</source>
+      <outputDirectory />
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>target/THIRD-PARTY.txt</source>
       <outputDirectory />
       <fileMode>0644</fileMode>
     </file>
