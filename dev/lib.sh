@@ -65,7 +65,7 @@ is_built() { [ -x dist/target/tamada/bin/tamada ] && [ -r "$build_stamp" ] && [ 
 # sources: prints a checksum of the build's inputs. Timestamps would miss deleted files, and new files with an old timestamp.
 sources() {
     find . \( -name .git -o -name target -o -path '*/src/test' \) -prune -o \
-        -type f \( -path '*/src/main*' -o -name pom.xml -o -path ./LICENSE -o -path './docs/*' -o -path ./README.md -o -path ./CHANGELOG.md -o -path ./CONTRIBUTING.md \) -print0 | LC_ALL=C sort -z | xargs -0 cksum | cksum
+        -type f \( -path '*/src/main*' -o -name pom.xml -o -path ./LICENSE -o -path './docs/*' -o -path ./README.md -o -path ./CHANGELOG.md -o -path ./CONTRIBUTING.md -o -path ./SECURITY.md \) -print0 | LC_ALL=C sort -z | xargs -0 cksum | cksum
 }
 
 # source_files: prints the paths of all files of the source tree, which may be a copy without Git.

@@ -73,6 +73,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>../SECURITY.md</source>
+      <outputDirectory />
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>target/class-path</source>
       <outputDirectory>libexec/class-path</outputDirectory>
       <destName>all</destName>
