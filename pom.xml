@@ -507,6 +507,8 @@
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
+            <!-- Otherwise the plugin starts another Maven in each module that it links to. -->
+            <detectOfflineLinks>false</detectOfflineLinks>
           </configuration>
         </plugin>
         <plugin>
@@ -894,6 +896,13 @@
             </executions>
           </plugin>
         </plugins>
+      </build>
+    </profile>
+    <!-- For dev/javadoc, which runs beside tests that use the build. -->
+    <profile>
+      <id>javadoc</id>
+      <build>
+        <directory>target/javadoc</directory>
       </build>
     </profile>
   </profiles>

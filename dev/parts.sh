@@ -21,7 +21,9 @@ part survival-delayed   full  host       as_root dev/chaos --survival --delay 20
 part chaos-disks        full  host       as_root dev/chaos --disks --quorum --only 'power loss,disk frozen,site lost,standby stalled' --seconds 90 --seed 3
 
 part shellcheck         all   background dev/shellcheck
+part actionlint         all   background dev/actionlint
 part lint               all   background dev/lint
+part javadoc            all   background dev/javadoc
 part simulation         all   background dev/simulate --check --hours 100
 part sweep              all   background dev/sweep --every 19
 part sample-sweep       all   background dev/sweep --every 13 --only '^(three|two)-members/.*/0ms/'
