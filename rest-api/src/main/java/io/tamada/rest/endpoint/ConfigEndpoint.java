@@ -119,10 +119,10 @@ public final class ConfigEndpoint {
         }
 
         List<String> mistakes =
-                added(ClusterSettings.mistakes(before), ClusterSettings.mistakes(after));
+                added(mistakes(before), mistakes(after));
         if (!mistakes.isEmpty()) {
             return Response.text(
-                    400, "Invalid configuration; nothing was changed. " + Refusals.of(mistakes));
+                    400, "Invalid configuration; nothing was changed. " + String.join("; ", mistakes));
         }
         if (!request.isAsked(DRY_RUN)) {
             return null;
@@ -133,6 +133,13 @@ public final class ConfigEndpoint {
                 "notes",
                 added(ClusterSettings.of(before).problems(), ClusterSettings.of(after).problems()));
         return Response.json(200, result);
+    }
+
+    /// Without the fallbacks, which another `profile` would change.
+    private static List<String> mistakes(ConfigDocument document) {
+        return ClusterSettings.mistakes(document).stream()
+                .map(mistake -> Refusals.of(List.of(mistake)))
+                .toList();
     }
 
     private static List<String> added(List<String> before, List<String> after) {
