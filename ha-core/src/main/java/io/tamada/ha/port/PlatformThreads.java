@@ -43,6 +43,7 @@ public final class PlatformThreads {
     }
 
     /// Returns a factory for an executor or a library.
+    @SuppressWarnings("ThreadPriorityCheck") // The creator's priority must not be inherited.
     public static ThreadFactory factory(String name) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         ThreadFactory threads =
