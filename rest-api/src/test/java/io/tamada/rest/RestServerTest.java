@@ -627,9 +627,15 @@ class RestServerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{\"synchronous_mode\": true}", "{\"standby_cluster\": null}", "{\"profile\": \"fast\"}"})
+    @ValueSource(
+            strings = {
+                "{\"synchronous_mode\": true}",
+                "{\"standby_cluster\": null}",
+                "{\"profile\": \"fast\"}"
+            })
     void aStoredMistakeDoesNotStopTheChangeThatMakesItCount(String patch) throws Exception {
-        Map<String, Object> stored = new HashMap<>(Map.of("synchronous_node_count", "two", "ttl", "soon"));
+        Map<String, Object> stored =
+                new HashMap<>(Map.of("synchronous_node_count", "two", "ttl", "soon"));
         if (patch.contains("standby_cluster")) {
             stored.putAll(Map.of("synchronous_mode", true, "standby_cluster", Map.of("port", 1)));
         }

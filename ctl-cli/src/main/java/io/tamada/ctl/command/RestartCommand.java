@@ -147,7 +147,9 @@ final class RestartCommand extends CtlCommand {
         chosen = narrowed(chosen, at == null);
         if (chosen.isEmpty()) {
             ctl.remark(
-                    known.isSuccess() ? "No member has a pending restart" : "No member was restarted");
+                    known.isSuccess()
+                            ? "No member has a pending restart"
+                            : "No member was restarted");
             // A script that answers the prompts of patronictl waits for them.
             if (!ctl.asPatronictl()) {
                 return known;

@@ -118,11 +118,11 @@ public final class ConfigEndpoint {
             return Response.text(413, tooLarge + "; nothing was changed");
         }
 
-        List<String> mistakes =
-                added(mistakes(before), mistakes(after));
+        List<String> mistakes = added(mistakes(before), mistakes(after));
         if (!mistakes.isEmpty()) {
             return Response.text(
-                    400, "Invalid configuration; nothing was changed. " + String.join("; ", mistakes));
+                    400,
+                    "Invalid configuration; nothing was changed. " + String.join("; ", mistakes));
         }
         if (!request.isAsked(DRY_RUN)) {
             return null;
