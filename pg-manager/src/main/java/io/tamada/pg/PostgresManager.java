@@ -527,6 +527,7 @@ public final class PostgresManager implements PostgresControl {
                 .redo(redo)
                 .walShortage(walShortage)
                 .refusesQueries(refusesQueries)
+                .restores(instance.settings.bootstrap.custom() != null)
                 .lastUpstream(lastUpstream.current())
                 .hostFault(memory.hostFaults.current(time.nanos()))
                 .build();

@@ -9,7 +9,10 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -124,7 +127,8 @@ final class GroupClient implements RaftRequestSender {
                         Reply.Changes _,
                         Reply.Joined _,
                         Reply.Members _,
-                        Reply.Census _ -> {
+                        Reply.Census _,
+                        Reply.Host _ -> {
                     hint = route;
                     return attempt.reply;
                 }
@@ -196,6 +200,18 @@ final class GroupClient implements RaftRequestSender {
     /// Sends a request to one node, without retries.
     @Nullable Reply askOne(Address node, RaftRequest ask, int millis) throws InterruptedException {
         return remote(new Route(node), ask, millis).reply;
+    }
+
+    @Override
+    public Map<Address, Optional<Reply>> askPartners(RaftRequest ask, Deadline by)
+            throws InterruptedException {
+        Map<Address, Optional<Reply>> replies = new LinkedHashMap<>();
+        for (Address node : nodes) {
+            if (!node.equals(self)) {
+                replies.put(node, Optional.ofNullable(askOne(node, ask, millis(ask, by))));
+            }
+        }
+        return replies;
     }
 
     private int millis(RaftRequest ask, Deadline by) {

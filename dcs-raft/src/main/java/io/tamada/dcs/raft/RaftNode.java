@@ -107,6 +107,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
             Listener listener,
             RaftDirectory directory,
             Founding.Quorum quorum,
+            String memberKey,
             TimeSource time,
             Runnable whenBroken) {
         this.whenBroken = whenBroken;
@@ -121,7 +122,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         this.storeCaller = new Caller(network, timer, connectMillis, idleTimeout);
         this.machine = new RaftMachine(self, time, this);
         this.log = NodeOptionsFactory.log(directory, machine.clock()::received);
-        this.handler = new RaftRequestHandler(machine, log);
+        this.handler = new RaftRequestHandler(machine, log, memberKey);
         this.client =
                 new GroupClient(storeCaller, settings.nodes(), self, handler, timing.connection());
         this.ticker = new Ticker(machine, handler, timer);
@@ -149,6 +150,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     /// Locks the directory, binds the port and starts the node. Does not wait for a leader.
     ///
+    /// @param memberKey see [Reply.Host]
     /// @param whenBroken called when the node has failed permanently; must not block
     /// @throws IllegalArgumentException if the directory or port is unavailable; the message
     ///   includes the fix
@@ -156,6 +158,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
             RaftSettings settings,
             Network network,
             Founding.Quorum quorum,
+            String memberKey,
             TimeSource time,
             Runnable whenBroken) {
         Address self = Objects.requireNonNull(settings.self());
@@ -171,7 +174,15 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
             throw e;
         }
         RaftNode node =
-                new RaftNode(settings, network, listener, directory, quorum, time, whenBroken);
+                new RaftNode(
+                        settings,
+                        network,
+                        listener,
+                        directory,
+                        quorum,
+                        memberKey,
+                        time,
+                        whenBroken);
         try {
             node.begin();
             return node;

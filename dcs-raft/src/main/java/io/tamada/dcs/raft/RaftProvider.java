@@ -12,6 +12,7 @@ import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.TimeSource;
 import java.util.List;
 import java.util.Objects;
@@ -88,10 +89,11 @@ public final class RaftProvider implements DcsProvider {
         KeyPaths paths = KeyPaths.of(context.namespace(), context.scope(), context.group());
         RaftSettings settings = RaftSettings.of(context.settings());
         Network network = network(settings);
+        MemberName member = context.member();
         KeyValueStore store =
-                context.member() == null || settings.self() == null
+                member == null || settings.self() == null
                         ? client(settings, network, paths, context.time())
-                        : node(settings, network, quorum, paths, context.time());
+                        : node(settings, network, quorum, member, paths, context.time());
         return new KeyValueDcs(store, context.member(), context.timings().ttl());
     }
 
@@ -103,9 +105,11 @@ public final class RaftProvider implements DcsProvider {
             RaftSettings settings,
             Network network,
             Founding.Quorum quorum,
+            MemberName member,
             KeyPaths paths,
             TimeSource time) {
-        RecoveringNode node = RecoveringNode.open(settings, network, quorum, time);
+        String memberKey = paths.absolute(KeyPaths.MEMBERS + member.value());
+        RecoveringNode node = RecoveringNode.open(settings, network, quorum, memberKey, time);
         return new RaftStore(node, paths, time, node);
     }
 

@@ -52,6 +52,14 @@ sealed interface RaftRequest {
         }
     }
 
+    /// Asks a node which member it runs. Releases up to 0.5.0 take it for a [Census].
+    record Host() implements RaftRequest {
+        @Override
+        public boolean repeatable() {
+            return true;
+        }
+    }
+
     /// Lists the voters.
     record Members() implements RaftRequest {
         @Override
@@ -110,6 +118,10 @@ sealed interface RaftRequest {
                     Texts.write(out, node.toString());
                 }
                 case Census _ -> out.writeByte(5);
+                case Host _ -> {
+                    out.writeByte(5);
+                    out.writeByte(1);
+                }
                 case Members _ -> out.writeByte(6);
                 case Remove(Address node) -> {
                     out.writeByte(7);
@@ -137,7 +149,7 @@ sealed interface RaftRequest {
                     case 2 -> new Range(Texts.read(in));
                     case 3 -> new Await(in.readLong(), Math.clamp(in.readInt(), 0, 60_000));
                     case 4 -> new Join(address(Texts.read(in)));
-                    case 5 -> new Census();
+                    case 5 -> in.read() == 1 ? new Host() : new Census();
                     case 6 -> new Members();
                     case 7 -> new Remove(address(Texts.read(in)));
                     default -> throw new IOException("unknown request type " + kind);

@@ -33,11 +33,14 @@ final class RaftRequestHandler {
 
     private final RaftMachine machine;
     private final LogStorage log;
+    private final String memberKey;
     private volatile @Nullable Node node;
     private volatile boolean damaged;
 
     /// @param log used to check whether this node has a log
-    RaftRequestHandler(RaftMachine machine, LogStorage log) {
+    /// @param memberKey see [Reply.Host]
+    RaftRequestHandler(RaftMachine machine, LogStorage log, String memberKey) {
+        this.memberKey = memberKey;
         this.machine = machine;
         this.log = log;
     }
@@ -60,6 +63,9 @@ final class RaftRequestHandler {
             return new Reply.Census(
                     damaged || log.getLastLogIndex() > 0 || machine.appliedIndex() > 0);
         }
+        if (ask instanceof RaftRequest.Host) {
+            return new Reply.Host(memberKey);
+        }
         if (here == null) {
             return new Reply.NotLeader(null);
         }
@@ -78,7 +84,8 @@ final class RaftRequestHandler {
                 case RaftRequest.Join(Address who) -> join(here, leadership, who, millis);
                 case RaftRequest.Members _ -> members(here, millis);
                 case RaftRequest.Remove(Address who) -> remove(here, leadership, who, millis);
-                case RaftRequest.Census _ -> new Reply.Census(true);
+                case RaftRequest.Census _, RaftRequest.Host _ ->
+                        new Reply.Failed("not a request for the leader");
             };
         } catch (TimeoutException _) {
             return new Reply.Failed(TOO_LATE);

@@ -1,8 +1,11 @@
 package io.tamada.dcs.raft;
 
+import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests to the Raft leader.
@@ -11,6 +14,12 @@ interface RaftRequestSender {
 
     /// Returns the leader's response, or [Reply.Failed] if there was none by the deadline.
     Reply ask(RaftRequest ask, Deadline by) throws InterruptedException;
+
+    /// Sends a request to each configured node other than the local one, without retries.
+    default Map<Address, Optional<Reply>> askPartners(RaftRequest ask, Deadline by)
+            throws InterruptedException {
+        return Map.of();
+    }
 
     /// Returns the error if the nodes reject the password of this client; otherwise null.
     default @Nullable String denial() {

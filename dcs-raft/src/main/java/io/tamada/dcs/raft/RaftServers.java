@@ -1,18 +1,26 @@
 package io.tamada.dcs.raft;
 
+import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.raft.machine.Outcome;
 import io.tamada.dcs.raft.wire.Address;
+import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
+import java.util.Set;
 
 /// Lists and removes the voters of the group, through its leader.
-record RaftServers(RaftRequestSender client) implements StoreServers {
+record RaftServers(RaftRequestSender client, KeyPaths paths) implements StoreServers {
 
     @Override
     public Listing list(Deadline by) throws InterruptedException {
+        return list(client, by);
+    }
+
+    static Listing list(RaftRequestSender client, Deadline by) throws InterruptedException {
         return switch (client.ask(new RaftRequest.Members(), by)) {
             case Reply.Members(List<Server> servers) -> new Listing.Seen(servers);
             case Reply.Failed(String problem) -> new Listing.Unknown(problem);
@@ -30,5 +38,25 @@ record RaftServers(RaftRequestSender client) implements StoreServers {
             case Reply.Failed(String problem) -> new WriteResult.Unknown(problem);
             default -> new WriteResult.Unknown("unexpected response type");
         };
+    }
+
+    @Override
+    public List<String> absent(Set<MemberName> present, Deadline by) throws InterruptedException {
+        return client.askPartners(new RaftRequest.Host(), by).entrySet().stream()
+                .filter(partner ->
+                        partner.getValue().map(reply -> runsAnother(reply, present)).orElse(true))
+                .map(partner -> partner.getKey().toString())
+                .toList();
+    }
+
+    /// An earlier release does not say, and would not publish that it restores either.
+    private boolean runsAnother(Reply reply, Set<MemberName> present) {
+        if (!(reply instanceof Reply.Host(String path))) {
+            return !(reply instanceof Reply.Census);
+        }
+        String key = paths.relative(path);
+        return key != null
+                && KeyPaths.parse(key) instanceof DcsKey.Member(MemberName name)
+                && !present.contains(name);
     }
 }

@@ -92,6 +92,7 @@ final class RaftStore implements KeyValueStore {
                     Reply.Joined _,
                     Reply.Members _,
                     Reply.Census _,
+                    Reply.Host _,
                     Reply.NotLeader _ ->
                     new Range.Unknown("unexpected response type");
         };
@@ -238,7 +239,7 @@ final class RaftStore implements KeyValueStore {
 
     @Override
     public Optional<StoreServers> servers() {
-        return Optional.of(new RaftServers(client));
+        return Optional.of(new RaftServers(client, paths));
     }
 
     @Override

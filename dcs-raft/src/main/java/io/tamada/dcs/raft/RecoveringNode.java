@@ -9,6 +9,8 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A Raft node that recovers from a full disk.
@@ -24,6 +26,7 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
 
     private RaftSettings settings;
     private final Founding.Quorum quorum;
+    private final String memberKey;
     private final Network network;
     private final TimeSource time;
     private volatile RaftNode node;
@@ -31,10 +34,15 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     private boolean closed;
 
     private RecoveringNode(
-            RaftSettings settings, Network network, Founding.Quorum quorum, TimeSource time) {
+            RaftSettings settings,
+            Network network,
+            Founding.Quorum quorum,
+            String memberKey,
+            TimeSource time) {
         this.settings = settings;
         this.network = network;
         this.quorum = quorum;
+        this.memberKey = memberKey;
         this.time = time;
         this.node = open();
     }
@@ -43,13 +51,17 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     ///
     /// @throws IllegalArgumentException if either is unavailable; the message includes the fix
     static RecoveringNode open(
-            RaftSettings settings, Network network, Founding.Quorum quorum, TimeSource time) {
+            RaftSettings settings,
+            Network network,
+            Founding.Quorum quorum,
+            String memberKey,
+            TimeSource time) {
         if (!settings.authenticatesPeers()) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "raft.password is not set: anyone who can reach the Raft port can read and change the cluster state");
         }
-        return new RecoveringNode(settings, network, quorum, time);
+        return new RecoveringNode(settings, network, quorum, memberKey, time);
     }
 
     private RaftNode open() {
@@ -58,6 +70,7 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
                 settings,
                 network,
                 quorum,
+                memberKey,
                 time,
                 () -> PlatformThreads.start("raft-revival", () -> revive(opened)));
     }
@@ -105,6 +118,12 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     @Override
     public Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
         return node.client().ask(ask, by);
+    }
+
+    @Override
+    public Map<Address, Optional<Reply>> askPartners(RaftRequest ask, Deadline by)
+            throws InterruptedException {
+        return node.client().askPartners(ask, by);
     }
 
     @Override

@@ -49,6 +49,10 @@ sealed interface Reply {
         }
     }
 
+    /// @param memberKey the absolute path of the key of the member that the node runs; empty for a
+    ///   standalone voter
+    record Host(String memberKey) implements Reply {}
+
     /// The voters according to the responding leader.
     record Members(List<StoreServers.Server> servers) implements Reply {
         public Members {
@@ -117,6 +121,10 @@ sealed interface Reply {
                         out.writeBoolean(server.heard());
                     }
                 }
+                case Host(String memberKey) -> {
+                    out.writeByte(9);
+                    Texts.write(out, memberKey);
+                }
                 case NotLeader(Address leader, boolean forwards) -> {
                     out.writeByte(6);
                     Texts.write(out, leader == null ? "" : leader.toString());
@@ -153,6 +161,7 @@ sealed interface Reply {
             case 6 -> notLeader(Texts.read(in), in.read() == 1);
             case 7 -> new Failed(Texts.read(in));
             case 8 -> members(in);
+            case 9 -> new Host(Texts.read(in));
             default -> throw new IOException("unknown response type " + kind);
         };
     }

@@ -70,7 +70,7 @@ final class VoterLinks {
     }
 
     private Optional<List<String>> heard() throws InterruptedException {
-        return new RaftServers(node.client()).list(Deadline.after(time, TIMEOUT))
+        return RaftServers.list(node.client(), Deadline.after(time, TIMEOUT))
                         instanceof StoreServers.Listing.Seen(var servers)
                 ? Optional.of(
                         servers.stream()

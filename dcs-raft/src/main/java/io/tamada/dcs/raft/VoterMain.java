@@ -93,6 +93,7 @@ public final class VoterMain {
                     settings,
                     RaftProvider.network(settings),
                     Founding.Quorum.ALL,
+                    "",
                     new SystemTime());
         } catch (IllegalArgumentException e) {
             errors.println(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.raft.wire.GroupSecret;
 import io.tamada.dcs.raft.wire.Network;
+import io.tamada.ha.model.MemberName;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -82,6 +83,7 @@ class FullDiskTest {
                                 settings,
                                 new Network(GroupSecret.of(settings.password()), null),
                                 Founding.Quorum.ALL,
+                                MemberName.of("a"),
                                 RaftGroup.PATHS,
                                 RaftGroup.TIME));
             }

@@ -292,6 +292,7 @@ class RaftFaultsTest {
                             settings,
                             network,
                             Founding.Quorum.MAJORITY,
+                            "",
                             RaftGroup.TIME,
                             broken::countDown)) {
                 assertThat(broken.await(60, TimeUnit.SECONDS)).isTrue();
@@ -314,7 +315,12 @@ class RaftFaultsTest {
             Network network = new Network(GroupSecret.of(settings.password()), null);
             RaftNode node =
                     RaftNode.open(
-                            settings, network, Founding.Quorum.MAJORITY, RaftGroup.TIME, () -> {});
+                            settings,
+                            network,
+                            Founding.Quorum.MAJORITY,
+                            "",
+                            RaftGroup.TIME,
+                            () -> {});
             try (node) {
                 node.broken("before the close");
             }

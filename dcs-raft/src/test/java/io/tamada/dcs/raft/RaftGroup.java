@@ -139,7 +139,14 @@ final class RaftGroup implements AutoCloseable {
 
     void start(int member, RaftSettings settings, Founding.Quorum quorum) {
         Network network = RaftProvider.network(settings);
-        RaftNode node = RaftNode.open(settings, network, quorum, TIME, () -> {});
+        RaftNode node =
+                RaftNode.open(
+                        settings,
+                        network,
+                        quorum,
+                        PATHS.absolute("members/m" + member),
+                        TIME,
+                        () -> {});
         running.put(
                 member,
                 new Running(node, new RaftStore(node.client(), PATHS, TIME, node), network));

@@ -95,7 +95,7 @@ class RaftRequestHandlerTest {
     void whoHasASnapshotAndNoEntriesYetKnowsThatThereIsAGroup() throws Exception {
         RaftMachine machine = new RaftMachine(SELF, RaftGroup.TIME, new Deaf());
         SegmentLog log = new SegmentLog(folder.resolve("log"), 1 << 20, (_, _) -> {}, _ -> {});
-        RaftRequestHandler handler = new RaftRequestHandler(machine, log);
+        RaftRequestHandler handler = new RaftRequestHandler(machine, log, "");
         assertThat(handler.answer(new RaftRequest.Census(), 1)).isEqualTo(new Reply.Census(false));
         SnapshotFile.write(folder, CommandCodec.written(new KvMachine()::save));
         assertThat(machine.onSnapshotLoad(new Received(folder))).isTrue();
@@ -108,7 +108,9 @@ class RaftRequestHandlerTest {
         RaftMachine machine = new RaftMachine(SELF, RaftGroup.TIME, new Deaf());
         RaftRequestHandler handler =
                 new RaftRequestHandler(
-                        machine, new SegmentLog(folder.resolve("log"), 1, (_, _) -> {}, _ -> {}));
+                        machine,
+                        new SegmentLog(folder.resolve("log"), 1, (_, _) -> {}, _ -> {}),
+                        "");
         handler.serve(
                 (Node)
                         Proxy.newProxyInstance(

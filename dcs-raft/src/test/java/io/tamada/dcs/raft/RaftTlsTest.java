@@ -10,6 +10,7 @@ import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
@@ -98,6 +99,7 @@ class RaftTlsTest {
                 settings,
                 RaftProvider.network(settings),
                 Founding.Quorum.MAJORITY,
+                MemberName.of("a"),
                 RaftGroup.PATHS,
                 RaftGroup.TIME);
     }

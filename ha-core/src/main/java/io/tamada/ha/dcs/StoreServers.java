@@ -1,7 +1,9 @@
 package io.tamada.ha.dcs;
 
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
+import java.util.Set;
 
 /// Lists and removes the servers of a DCS that is embedded in the members.
 ///
@@ -19,6 +21,13 @@ public interface StoreServers {
     /// A reachable server is refused and must be stopped first. A removed server rejoins if it is
     /// started again.
     WriteResult remove(String address, Deadline by) throws InterruptedException;
+
+    /// Returns the addresses of the other configured servers that run another member of this
+    /// cluster than these, or that do not respond. No empty cluster is created while there is one,
+    /// because that member may be set to restore a backup.
+    default List<String> absent(Set<MemberName> present, Deadline by) throws InterruptedException {
+        return List.of();
+    }
 
     /// A voting server.
     ///

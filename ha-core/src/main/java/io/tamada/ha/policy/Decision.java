@@ -34,6 +34,7 @@ public sealed interface Decision {
                     AskConsent _,
                     AskVotes _,
                     AskUpstream _,
+                    AskPartners _,
                     AskSlots _,
                     Compare _,
                     Begin _,
@@ -82,6 +83,9 @@ public sealed interface Decision {
 
     /// Check whether the server that the data directory names still serves this cluster.
     record AskUpstream(Rule rule, Upstream source) implements Decision {}
+
+    /// Find the servers of an embedded DCS that may run a member which has no key.
+    record AskPartners(Rule rule) implements Decision {}
 
     /// Check whether logical slots could be copied from the leader.
     record AskSlots(Rule rule, Upstream leader, Set<String> slots) implements Decision {

@@ -3,6 +3,7 @@ package io.tamada.ha.policy;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.port.OrderResult;
+import java.util.List;
 
 /// The result of an earlier decision in the same HA cycle.
 public sealed interface Outcome {
@@ -23,6 +24,13 @@ public sealed interface Outcome {
 
     /// Whether the last upstream still serves this cluster.
     record OfUpstream(boolean inService) implements Outcome {}
+
+    /// The servers of an embedded DCS that may run a member which has no key.
+    record OfPartners(List<String> absent) implements Outcome {
+        public OfPartners {
+            absent = List.copyOf(absent);
+        }
+    }
 
     /// The decision has no relevant result.
     record None() implements Outcome {}

@@ -40,6 +40,7 @@ final class PolicyStateUpdater {
             RequestState.update(d, view);
             RewindState.update(d, view);
             ClusterState.update(d, view);
+            BootstrapState.update(d, view);
             LeaseState.update(d, view);
             FailsafeListState.update(d, view);
             ReplicationState.update(d, view);

@@ -53,6 +53,10 @@ public enum Rule {
             "released the leader key: the data directory has no usable data"),
     DATA_UNREADABLE("the data directory cannot be used: %s"),
     EMPTY_IN_PAUSE("running with empty data directory"),
+    ASK_PARTNERS("there is no cluster yet: checking that the partners in the DCS have registered"),
+    WAIT_FOR_PARTNERS(
+            "not creating a cluster: a partner that has not registered may be set to restore it: %s"),
+    WAIT_FOR_RESTORE("not creating a cluster: %s is set to restore it"),
     WIN_BOOTSTRAP("trying to bootstrap a new cluster"),
     BOOTSTRAP("trying to bootstrap a new cluster: acquired the initialize key"),
     BOOTSTRAP_STANDBY_LEADER("trying to bootstrap a new standby leader"),

@@ -30,6 +30,7 @@ public final class PostgresFacts {
     private final @Nullable Lsn redo;
     private final @Nullable WalShortage walShortage;
     private final boolean refusesQueries;
+    private final boolean restores;
 
     private PostgresFacts(Builder b) {
         storageFault = b.storageFault;
@@ -46,6 +47,7 @@ public final class PostgresFacts {
         redo = b.redo;
         walShortage = b.walShortage;
         refusesQueries = b.refusesQueries;
+        restores = b.restores;
     }
 
     /// Starts with nothing known.
@@ -75,6 +77,7 @@ public final class PostgresFacts {
                 .redo(redo)
                 .walShortage(walShortage)
                 .refusesQueries(refusesQueries)
+                .restores(restores)
                 .build();
     }
 
@@ -155,6 +158,12 @@ public final class PostgresFacts {
         return refusesQueries;
     }
 
+    /// Whether a bootstrap by this member would bring back existing data, instead of creating an
+    /// empty cluster. The other members then leave the bootstrap to it.
+    public boolean restores() {
+        return restores;
+    }
+
     private List<@Nullable Object> values() {
         return Arrays.asList(
                 storageFault,
@@ -170,7 +179,8 @@ public final class PostgresFacts {
                 lastUpstream,
                 redo,
                 walShortage,
-                refusesQueries);
+                refusesQueries,
+                restores);
     }
 
     @Override
@@ -204,6 +214,7 @@ public final class PostgresFacts {
         private @Nullable Lsn redo;
         private @Nullable WalShortage walShortage;
         private boolean refusesQueries;
+        private boolean restores;
 
         private Builder() {}
 
@@ -274,6 +285,11 @@ public final class PostgresFacts {
 
         public Builder refusesQueries(boolean value) {
             refusesQueries = value;
+            return this;
+        }
+
+        public Builder restores(boolean value) {
+            restores = value;
             return this;
         }
 

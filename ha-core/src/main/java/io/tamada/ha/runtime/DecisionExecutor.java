@@ -6,6 +6,7 @@ import io.tamada.ha.dcs.LeaseGrant;
 import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
@@ -32,6 +33,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.upgrade.UpgradeStep;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +83,7 @@ final class DecisionExecutor {
                     outcome =
                             new Outcome.OfUpstream(
                                     context.postgres().isInService(source, peers(seen)));
+            case Decision.AskPartners _ -> outcome = new Outcome.OfPartners(absentPartners(seen));
             case Decision.AskSlots(_, Upstream leader, var slots) ->
                     outcome =
                             new Outcome.OfOrder(
@@ -286,6 +289,13 @@ final class DecisionExecutor {
         }
         return new FailsafePing(
                 me.name(), me.connUrl(), me.apiUrl(), slots, ask.lasts(), ask.majority());
+    }
+
+    private List<String> absentPartners(Observation seen) throws InterruptedException {
+        StoreServers servers = context.store().servers().orElse(null);
+        return servers == null
+                ? List.of()
+                : servers.absent(seen.viewOrEmpty().members().keySet(), peers(seen));
     }
 
     private Deadline deadline(Observation seen) {

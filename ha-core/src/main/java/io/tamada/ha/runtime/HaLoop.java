@@ -127,6 +127,7 @@ final class HaLoop {
                         Decision.AskConsent _,
                         Decision.AskVotes _,
                         Decision.AskUpstream _,
+                        Decision.AskPartners _,
                         Decision.AskSlots _,
                         Decision.Compare _,
                         Decision.Coordinate _,

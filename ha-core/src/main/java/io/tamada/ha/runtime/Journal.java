@@ -60,6 +60,7 @@ final class Journal {
                     SYNC_SLOTS,
                     PROVE_LOGICAL_SLOTS,
                     ASK_PEERS,
+                    ASK_PARTNERS,
                     ASK_SUCCESSORS,
                     ASK_CANDIDATE,
                     ASK_CONSENT,

@@ -90,6 +90,10 @@ final class JournalText {
             case Outcome.OfGuard(boolean ok) -> ok ? "done" : "failed";
             case Outcome.OfUpstream(boolean inService) ->
                     inService ? "in service" : "out of service";
+            case Outcome.OfPartners partners ->
+                    partners.absent().isEmpty()
+                            ? "none is absent"
+                            : "absent: " + String.join(", ", partners.absent());
             case Outcome.OfFence(boolean certain) ->
                     certain ? "PostgreSQL is stopped" : "PostgreSQL may still be running";
         };

@@ -28,6 +28,7 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.bootstrap.DuplicateName;
+import io.tamada.ha.policy.bootstrap.RestoreFirst;
 import io.tamada.ha.policy.election.Candidates;
 import io.tamada.ha.policy.election.Obstacles;
 import io.tamada.ha.policy.leader.SteppingDown;
@@ -429,6 +430,9 @@ final class StatusPublisher {
         }
         if (memory.requests().restartTurn() != null) {
             own.put(MemberStatus.CLAIMS_RESTART, true);
+        }
+        if (RestoreFirst.isPublished(seen)) {
+            own.put(RestoreFirst.FIELD, true);
         }
         if (VanishedLease.isPublished(seen)) {
             own.put(MemberStatus.WAITS_FOR_LEASE, true);

@@ -722,6 +722,7 @@ final class Given {
                         .redo(redo)
                         .walShortage(walShortage)
                         .refusesQueries(refusesQueries)
+                        .restores(restores)
                         .lastUpstream(lastUpstream)
                         .build(),
                 new UpgradeView(UpgradeCodec.decode(view), view.systemId(), local, orphaned, step),
@@ -743,6 +744,8 @@ final class Given {
     boolean copied;
     boolean upstreamInService;
     boolean refusesQueries;
+    boolean restores;
+    List<String> absentPartners = List.of();
     @Nullable Lsn redo;
     @Nullable WalShortage walShortage;
     @Nullable Upstream lastUpstream;
@@ -871,6 +874,7 @@ final class Given {
             }
             case Decision.AskSlots _ ->
                     new Outcome.OfOrder(orders.getOrDefault(decision.rule(), OrderResult.DONE));
+            case Decision.AskPartners _ -> new Outcome.OfPartners(absentPartners);
             case Decision.AskUpstream _ -> new Outcome.OfUpstream(upstreamInService);
             case Decision.Operate(Rule rule, var order) -> {
                 OrderResult result = orders.getOrDefault(rule, OrderResult.DONE);

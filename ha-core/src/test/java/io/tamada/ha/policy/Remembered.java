@@ -122,7 +122,8 @@ final class Remembered {
                         from.cluster().heartbeat(),
                         from.cluster().leaderProbe(),
                         from.cluster().upstreamServedNanos()),
-                new BootstrapState(bootstrap, from.bootstrap().idleClaim()),
+                new BootstrapState(
+                        bootstrap, from.bootstrap().idleClaim(), from.bootstrap().founders()),
                 new StartState(
                         recovering,
                         startFailedNanos,

@@ -18,6 +18,7 @@ record Turn(List<Step> steps, Given after) {
 
     private static final Set<Rule> ROUTINE =
             EnumSet.of(
+                    Rule.ASK_PARTNERS,
                     Rule.GUARD,
                     Rule.GUARD_OFF_IN_PAUSE,
                     Rule.PUBLISH_STATUS,

@@ -17,6 +17,7 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.bootstrap.IdentityRules;
+import io.tamada.ha.policy.bootstrap.RestoreFirst;
 import io.tamada.ha.policy.bootstrap.UnseenLeader;
 import io.tamada.ha.policy.election.Candidates;
 import io.tamada.ha.port.PostgresTask;
@@ -108,6 +109,10 @@ public final class Waits {
                     : AlarmCode.NO_MEMBER_HAS_DATA.problem(
                             "no member has data, but the DCS holds the state of an earlier cluster with this name, which prevents a bootstrap",
                             "start a member that has the data; only if that cluster is gone for good, remove its leftover state with: tamadactl remove CLUSTER");
+        }
+        Problem restore = RestoreFirst.problem(step);
+        if (restore != null) {
+            return restore;
         }
         if (rule == Rule.TWO_BRANCHES) {
             return AlarmCode.NO_LEADER.problem(

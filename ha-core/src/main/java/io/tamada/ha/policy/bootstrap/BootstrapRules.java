@@ -44,6 +44,10 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
         if (d.applied(Rule.WIN_BOOTSTRAP)) {
             return create();
         }
+        Decision restore = RestoreFirst.decide(d, view);
+        if (restore != null) {
+            return restore;
+        }
         if (view.isLeaderless()
                 && view.initialization() instanceof Initialization.Absent
                 && d.seen.me().mayInitialize()

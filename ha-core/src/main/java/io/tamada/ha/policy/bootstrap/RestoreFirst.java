@@ -1,0 +1,102 @@
+package io.tamada.ha.policy.bootstrap;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Initialization;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Outcome;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.Step;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// While a member is set to restore the cluster, no other member creates one.
+///
+/// Such a member says so in its key. With an embedded DCS it can write that key only once the
+/// others run, so they first wait for the keys of their partners.
+public final class RestoreFirst {
+
+    /// The field of the member key.
+    public static final String FIELD = "restores";
+
+    private static final AlarmCode AWAITS_RESTORE = AlarmCode.critical("awaits_restore");
+
+    private static final Duration SOON = Duration.ofSeconds(1);
+
+    /// Partners that have just formed the DCS write their keys at once.
+    private static final Duration SOONER = Duration.ofMillis(200);
+
+    private RestoreFirst() {}
+
+    /// Whether this member's key must have the [#FIELD].
+    public static boolean isPublished(Observation seen) {
+        return seen.facts().restores() && !exists(seen.viewOrEmpty());
+    }
+
+    static boolean restores(MemberStatus member) {
+        return Boolean.TRUE.equals(member.extra().at(FIELD));
+    }
+
+    static boolean exists(ClusterView view) {
+        return !view.isLeaderless() || view.systemId() != null;
+    }
+
+    /// @return null unless this member must not create the first data directory of the cluster
+    static @Nullable Decision decide(DecisionContext d, ClusterView view) {
+        boolean creates = d.seen.me().mayInitialize() || d.seen.me().cloneWithoutLeader();
+        if (!creates || exists(view) || d.seen.facts().restores() || d.standbyCluster()) {
+            return null;
+        }
+        // Asked during another member's bootstrap too, so that its exit after a failure blocks
+        // nobody.
+        List<String> absent = List.of();
+        if (!d.memory.bootstrap.founders().complete()) {
+            if (!(d.outcome(Rule.ASK_PARTNERS) instanceof Outcome.OfPartners answer)) {
+                return d.said(new Decision.AskPartners(Rule.ASK_PARTNERS));
+            }
+            absent = answer.absent();
+            if (absent.isEmpty()) {
+                BootstrapState.allFoundersSeen(d);
+            }
+        }
+        if (!(view.initialization() instanceof Initialization.Absent)) {
+            return null;
+        }
+        Set<MemberName> restoring = d.memory.bootstrap.founders().restoring();
+        if (!restoring.isEmpty()) {
+            return d.holdFor(
+                    SOON,
+                    Rule.WAIT_FOR_RESTORE,
+                    restoring.stream()
+                            .map(MemberName::value)
+                            .sorted()
+                            .collect(Collectors.joining(", ")));
+        }
+        return absent.isEmpty()
+                ? null
+                : d.holdFor(SOONER, Rule.WAIT_FOR_PARTNERS, String.join(", ", absent));
+    }
+
+    /// Returns the alarm for a long wait; null if the step is not one of these.
+    public static @Nullable Problem problem(Step step) {
+        return switch (step.decision().rule()) {
+            case WAIT_FOR_RESTORE ->
+                    AWAITS_RESTORE.problem(
+                            step.says(),
+                            "read that member's log, and correct its bootstrap method; only if you want an empty cluster, remove the method and restart its agent, or stop it and restart this one");
+            case WAIT_FOR_PARTNERS ->
+                    AWAITS_RESTORE.problem(
+                            step.says(),
+                            "start its agent; only if it is gone for good, remove it from raft.partner_addrs and reload");
+            default -> null;
+        };
+    }
+}

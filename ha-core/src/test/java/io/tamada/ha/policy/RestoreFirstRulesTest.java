@@ -1,0 +1,120 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Given.given;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Initialization;
+import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Revision;
+import io.tamada.ha.policy.agent.Waits;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// No member creates a cluster while another is set to restore it.
+class RestoreFirstRulesTest {
+
+    private static Given unborn() {
+        return given().noData()
+                .leader(null)
+                .initialization(new Initialization.Absent())
+                .member("a", m -> m.state(PostgresState.STOPPED))
+                .without("c")
+                .remember(m -> m.lastHealthy = null);
+    }
+
+    private static Given restoring() {
+        return unborn().member("b", m -> m.extra(ConfigDocument.of(Map.of("restores", true))));
+    }
+
+    @Test
+    void the_wait_names_the_member_and_becomes_an_alarm() {
+        Given waiting = restoring().turn().goes(Rule.WAIT_FOR_RESTORE).after();
+        Turn later = waiting.later(Duration.ofMinutes(2)).turn().goes(Rule.WAIT_FOR_RESTORE);
+
+        assertThat(Waits.problem(waiting.observation(), later.last()))
+                .satisfies(alarm -> assertThat(alarm.code().id()).isEqualTo("awaits_restore"))
+                .satisfies(alarm -> assertThat(alarm.message()).contains("b is set to restore"));
+    }
+
+    @Test
+    void a_restore_that_has_failed_or_was_killed_is_still_waited_for() {
+        Given busy = restoring().initialization(new Initialization.InProgress(Revision.of(7)));
+        Given left = busy.turn().goes(Rule.WAIT_FOR_BOOTSTRAP).after().without("b").turn().after();
+
+        left.later(Given.TTL).turn().goes(Rule.BOOTSTRAP_ABANDONED, Rule.WAIT_FOR_RESTORE);
+    }
+
+    @Test
+    void the_wait_ends_when_that_member_returns_without_its_method() {
+        restoring()
+                .turn()
+                .after()
+                .member("b", m -> m.extra(ConfigDocument.EMPTY))
+                .turn()
+                .goes(Rule.WIN_BOOTSTRAP, Rule.BOOTSTRAP);
+    }
+
+    @Test
+    void members_that_all_restore_race_as_usual() {
+        Given both = restoring();
+        both.restores = true;
+        both.absentPartners = List.of("10.0.0.3:2222");
+
+        both.turn().goes(Rule.WIN_BOOTSTRAP, Rule.BOOTSTRAP);
+    }
+
+    @Test
+    void a_clone_from_the_backup_would_replay_past_the_target_and_waits_too() {
+        restoring()
+                .settings(s ->
+                        new MemberSettings(
+                                s.name(),
+                                s.apiUrl(),
+                                s.connUrl(),
+                                s.tags(),
+                                false,
+                                true,
+                                false,
+                                false,
+                                false,
+                                true))
+                .turn()
+                .goes(Rule.WAIT_FOR_RESTORE);
+    }
+
+    @Test
+    void a_partner_without_a_key_may_be_the_one_that_restores() {
+        Given alone = unborn();
+        alone.absentPartners = List.of("10.0.0.3:2222");
+        alone.turn().goes(Rule.WAIT_FOR_PARTNERS);
+
+        alone.absentPartners = List.of();
+        alone.turn().goes(Rule.WIN_BOOTSTRAP, Rule.BOOTSTRAP);
+    }
+
+    @Test
+    void a_partner_whose_initdb_has_failed_blocks_nobody() {
+        Given second =
+                unborn().initialization(new Initialization.InProgress(Revision.of(7)))
+                        .turn()
+                        .after();
+        second.absentPartners = List.of("10.0.0.2:2222");
+
+        second.without("b")
+                .initialization(new Initialization.Absent())
+                .turn()
+                .goes(Rule.WIN_BOOTSTRAP, Rule.BOOTSTRAP);
+    }
+
+    @Test
+    void a_member_of_an_existing_cluster_waits_for_no_partner() {
+        Given joining = given().noData();
+        joining.absentPartners = List.of("10.0.0.3:2222");
+
+        joining.turn().never(Rule.ASK_PARTNERS).passes(Rule.CLONE);
+    }
+}
