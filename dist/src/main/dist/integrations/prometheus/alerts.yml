@@ -103,7 +103,7 @@ groups:
           description: 'Run `tamadactl list {{ $labels.scope }}` to see the alarm.'
       - alert: BackupsAtRisk
         # Tamada only.
-        expr: max by (scope, code) (tamada_alarm_active{code=~"archiving_failed|wal_not_archived|archive_incomplete|timeline_gap|foreign_timeline"}) == 1
+        expr: max by (scope, code) (tamada_alarm_active{code=~"archiving_failed|archiving_off|wal_not_archived|archive_incomplete|timeline_gap|foreign_timeline"}) == 1
         for: 5m
         labels: {severity: critical}
         annotations:

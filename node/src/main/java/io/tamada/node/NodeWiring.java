@@ -100,7 +100,10 @@ final class NodeWiring {
         LiveSettings live = new LiveSettings(local);
         PostgresSettings first = live.postgres(ClusterSettings.of(local.firstDynamic()));
         DynamicCache cache = added(parts, new DynamicCache(first.dataDir()));
-        ConfigDocument dynamic = cache.read().orElse(local.firstDynamic());
+        ConfigDocument dynamic =
+                cache.read()
+                        .filter(_ -> !first.hasUnfinishedBootstrap())
+                        .orElse(local.firstDynamic());
         ClusterSettings settings = ClusterSettings.of(dynamic);
         settings.problems().forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem));
         PostgresSettings postgresSettings = live.postgres(settings);

@@ -3,6 +3,9 @@ package io.tamada.pg;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.Intent;
+import io.tamada.pg.storage.IntentFile;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -102,5 +105,12 @@ public final class PostgresSettings {
     /// is not set.
     public @Nullable String proxyUrl() {
         return server.proxyUrl();
+    }
+
+    /// Whether the data directory holds a bootstrap that has not finished. Its [#DYNAMIC_COPY] may
+    /// then be that of another cluster's backup.
+    public boolean hasUnfinishedBootstrap() {
+        Intent.Kind kind = new IntentFile(new DataDirectory(server.dataDir), server.pgpass).kind();
+        return kind == Intent.Kind.BOOTSTRAP || kind == Intent.Kind.RECOVERY;
     }
 }

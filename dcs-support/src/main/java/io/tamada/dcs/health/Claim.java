@@ -43,6 +43,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                                         "no_archive_backlog",
                                         "pg_stat_archiver and archive_status",
                                         AlarmCode.ARCHIVING_FAILED,
+                                        AlarmCode.ARCHIVING_OFF,
                                         AlarmCode.WAL_NOT_ARCHIVED,
                                         AlarmCode.ARCHIVE_INCOMPLETE,
                                         AlarmCode.TIMELINE_GAP,

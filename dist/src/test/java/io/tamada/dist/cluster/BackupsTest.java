@@ -35,7 +35,8 @@ class BackupsTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     private Procedure section(String heading) throws IOException {
-        return new Procedure(PAGE, heading).where("/srv/drill", folder.resolve("drill"));
+        return new Procedure(PAGE, heading)
+                .where("/var/lib/postgresql/drill", folder.resolve("drill"));
     }
 
     private Procedure pgBackRest(String heading, Member host) throws IOException {
@@ -137,6 +138,7 @@ class BackupsTest {
         first.edit(
                 pgBackRest("Restore the whole cluster", first)
                         .where("2026-01-31 12:00:00+00", target)
+                        .where("DYNAMIC_CONFIGURATION", "{}")
                         .settings(first));
         earlier.start();
         awaitRows(earlier.awaitPrimary(), "4");

@@ -217,27 +217,14 @@ class DisasterTest {
         createArchive(cluster);
         changeConfiguration(cluster);
         Member first = cluster.awaitPrimary();
-        List<Member> others = cluster.standbys();
         Member[] leaderLast = List.of(primaryFirst(cluster)).reversed().toArray(Member[]::new);
         String time = backUpAndDeleteTheRows(first);
 
-        Procedure restore = new Procedure("recovery.md", "Restore the whole cluster");
+        Procedure restore = restore(first);
         restore.runNext("stop", leaderLast);
         restore.passOver("tamadactl remove demo");
         restore.runNext("rm", leaderLast);
-        restore.runNext("mv", leaderLast);
-        restoreTo(time, first);
-        Object votes = first.settings().at("raft", "partner_addrs");
-        first.edit("raft: {partner_addrs: []}");
-        restore.runNext("start", first);
-        Eventually.await("it leads", PATIENCE, first::isPrimary);
-        first.edit("raft: {partner_addrs: %s}".formatted(votes));
-        addOneAtATime(cluster, others);
-        restore.runNext("edit-config", first);
-        restore.ends();
-
-        assertThat(count(first)).as("the rows of that time").isEqualTo("2");
-        awaitConfiguration(cluster);
+        restoreFromStepOne(restore, cluster, first, time);
     }
 
     private static Member[] primaryFirst(Cluster cluster) {
@@ -384,11 +371,47 @@ class DisasterTest {
         return time;
     }
 
-    private static void restoreTo(String time, Member member) throws IOException {
-        member.edit(
-                new Procedure("recovery.md", "Restore the whole cluster")
-                        .where("2026-01-31 12:00:00+00", time)
-                        .settings(member));
+    private Procedure restore(Member leader) throws IOException {
+        return new Procedure("recovery.md", "Restore the whole cluster")
+                .where(
+                        "-- pgbackrest",
+                        "-- env PGBACKREST_CONFIG=%s %s"
+                                .formatted(
+                                        folder.resolve(leader.name() + ".conf"),
+                                        Programs.unpacked("pgbackrest", "usr/bin/pgbackrest")));
+    }
+
+    /// The rest of the procedure, once the agents are stopped and the DCS is empty.
+    private void restoreFromStepOne(Procedure restore, Cluster cluster, Member first, String time)
+            throws Exception {
+        restore.runNext("mv", cluster.members().toArray(Member[]::new));
+        String dynamic = restore.runNext("cat", first);
+        first.edit("bootstrap: null");
+        first.edit(
+                restore.where("2026-01-31 12:00:00+00", time)
+                        .where("DYNAMIC_CONFIGURATION", dynamic.strip())
+                        .settings(first));
+        restore.passOver("systemctl start tamada");
+        first.start();
+        if (first.settings().at("raft") == null) {
+            Eventually.await(
+                    "it is listed", PATIENCE, () -> cluster.ctl("list").contains(first.name()));
+        }
+        for (Member other : cluster.membersExcept(first)) {
+            other.start();
+        }
+        Verdicts.awaitRecovery(cluster);
+        assertThat(count(first)).as("the rows of that time").isEqualTo("2");
+        first.edit("bootstrap: {method: null, restore: null}");
+        restore.runNext("reload", first);
+        restore.runNext("backup", first);
+        restore.ends();
+
+        awaitConfiguration(cluster);
+        String timeline = first.query("SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)");
+        try (Stream<Path> archive = Files.walk(folder.resolve("repository/archive"))) {
+            assertThat(archive).anyMatch(file -> file.endsWith(timeline + ".history"));
+        }
     }
 
     private void allDataIsLost(Cluster cluster) throws Exception {
@@ -396,23 +419,11 @@ class DisasterTest {
         Member other = cluster.standbys().getFirst();
         String time = backUpAndDeleteTheRows(first);
 
-        Procedure restore = new Procedure("recovery.md", "Restore the whole cluster");
+        Procedure restore = restore(first);
         restore.run("systemctl stop tamada", other, first);
         restore.answering("demo\nYes I am aware\n").run("tamadactl remove demo", first);
         restore.passOver("rm -r /var/lib/tamada/store");
-        restore.run("mv /var/lib/postgresql/tamada /var/lib/postgresql/tamada.old", first, other);
-        restoreTo(time, first);
-        restore.run("systemctl start tamada", first);
-        Eventually.await("it leads", PATIENCE, () -> first.isPrimary());
-        other.start();
-        cluster.awaitHealthy();
-        assertThat(count(first)).as("the rows of that time").isEqualTo("2");
-        restore.run(
-                "tamadactl edit-config demo --replace"
-                        + " /var/lib/postgresql/tamada.old/patroni.dynamic.json --force",
-                first);
-        restore.ends();
-        awaitConfiguration(cluster);
+        restoreFromStepOne(restore, cluster, first, time);
     }
 
     private static String count(Member member) throws Exception {

@@ -42,6 +42,7 @@ public record AlarmCode(String id, Severity severity) {
     public static final AlarmCode REPLICATION_LOGIN_REFUSED = warning("replication_login_refused");
     public static final AlarmCode COMMITS_WAITING = critical("commits_waiting");
     public static final AlarmCode ARCHIVING_FAILED = warning("archiving_failed");
+    public static final AlarmCode ARCHIVING_OFF = warning("archiving_off");
     public static final AlarmCode WAL_NOT_ARCHIVED = warning("wal_not_archived");
     public static final AlarmCode ARCHIVE_INCOMPLETE = warning("archive_incomplete");
     public static final AlarmCode ARCHIVE_UNGUARDED = warning("archive_unguarded");

@@ -7,6 +7,7 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
@@ -18,6 +19,7 @@ import io.tamada.pg.server.TemporaryLogin;
 import io.tamada.pg.server.ToolLogin;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.BootstrapSettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -235,8 +237,21 @@ public final class Bootstrap {
         instance.data.closeToOthers();
         instance.files.restoreBackups();
         Files.deleteIfExists(instance.data.file("promote"));
+        setDynamicCopyAside(instance);
         appendHba(instance);
         return null;
+    }
+
+    /// The new cluster may be a copy for testing, which must never get the original's
+    /// `archive_command`. An empty file remains, because it shows that the data was managed.
+    private static void setDynamicCopyAside(PostgresInstance instance) throws IOException {
+        Path copy = instance.data.file(ServerSettings.DYNAMIC_COPY);
+        if (Files.exists(copy)) {
+            DurableFiles.move(copy, instance.data.file(ServerSettings.RESTORED_DYNAMIC_COPY));
+            boolean _ =
+                    DurableFiles.write(
+                            copy, "{}", DurableFiles.permissionsIn(instance.data.root()));
+        }
     }
 
     /// Creates roles, grants privileges and runs `post_bootstrap`. The cluster is then in service.

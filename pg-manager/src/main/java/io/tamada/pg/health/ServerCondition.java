@@ -5,6 +5,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.pg.config.RequiredStandbys;
 import io.tamada.pg.config.RunningParameters;
 import io.tamada.pg.server.ServerMessages;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.OldNames;
 import io.tamada.pg.sql.Sql;
 import java.nio.file.Path;
@@ -148,6 +149,29 @@ enum ServerCondition {
                             .formatted(
                                     (version >= 100_000 ? "pg_wal" : "pg_xlog")
                                             + "/archive_status"));
+        }
+    },
+
+    /// PostgreSQL never archives what it writes meanwhile. A restored cluster that does not set
+    /// `archive_mode` at all may have lost its dynamic configuration.
+    ARCHIVE_MODE(
+            AlarmCode.ARCHIVING_OFF,
+            "configure archiving, run tamadactl restart CLUSTER --rolling, and take a base backup; if this cluster must not archive, set archive_mode to off") {
+        @Override
+        List<String> differences(Connection server, int version, Path conf) throws SQLException {
+            return sentences(
+                    server,
+                    """
+                    SELECT 'WAL is not archived: ' || CASE WHEN pending_restart THEN 'archive_mode waits for a restart'
+                             ELSE 'archive_mode is not set, but was on in the backup that this cluster was restored from, see %1$s' END
+                      FROM pg_settings
+                     WHERE name = 'archive_mode' AND setting = 'off' AND NOT pg_is_in_recovery()
+                       AND (pending_restart
+                            OR NOT EXISTS (SELECT FROM pg_file_settings WHERE lower(name) = 'archive_mode')
+                               AND encode(pg_read_binary_file('%1$s', 0, 1048576, true), 'escape')
+                                   ~* '"archive_mode": ?"?(on|always|true|yes|1)')\
+                    """
+                            .formatted(ServerSettings.RESTORED_DYNAMIC_COPY));
         }
     },
 
