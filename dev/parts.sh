@@ -11,9 +11,11 @@
 # that matches gets the test, and the last gets the rest. So every test belongs to exactly one part.
 
 part latest-release     all   host       dev/releases --latest
+part ansible-lint       all   host       dev/ansible-lint
 part releases           full  host       dev/releases
 part package            full  host       as_root dev/package-test getting-started two-members local-dcs agent-upgrade
 part first-year         full  host       as_root dev/package-test first-year existing-server
+part ansible            full  host       as_root dev/package-test ansible
 part image              full  host       as_root dev/image-test
 part kubernetes         full  host       as_root dev/kubernetes/test
 part power-loss         full  host       dev/power-test
@@ -53,7 +55,7 @@ part full-dcs           full  main       tests full '/(Kubernetes|Consul|StoreOu
 part full-clients       full  main       tests full 'Jdbc|Pooler|ReadYourWrites|VirtualAddress|LogicalConsumer'
 part full-library       full  main       tests full '/(Embedded|ClusterClient|StandaloneJars)'
 part full-patroni       full  main       tests full 'Patroni|MixedCluster|Migration|DropIn'
-part full-backups       full  main       tests full '/(Backups|Disaster|MissingWal)'
+part full-backups       full  main       tests full '/(Backups|Disaster|Restore|MissingWal)'
 part full-upgrades      full  main       tests full 'Upgrade'
 part full-console       full  main       tests full '/Console'
 part full-citus         full  main       tests full '/Citus'

@@ -10,7 +10,7 @@ hosts=(1)
 for ((id = 1; ; )); do
     for host in "${hosts[@]}"; do
         id=$((id + 1))
-        "${psql[0]}" -XAtq "host=10.0.0.$host user=writer password=writer dbname=postgres sslmode=disable connect_timeout=2 tcp_user_timeout=2000
+        "${psql[0]}" -XAtq "host=10.0.0.$host user=writer password=writer dbname=postgres connect_timeout=2 tcp_user_timeout=2000
             keepalives_idle=1 keepalives_interval=1" -c "INSERT INTO orders VALUES ($id)" 2>/dev/null || continue
         echo "$id $((${EPOCHREALTIME/./} / 1000))" >>/acknowledged
         hosts=("$host")

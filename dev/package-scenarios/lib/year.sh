@@ -130,7 +130,7 @@ add_backups() {
     each install_pgbackrest
     block recovery 'Archive with pgBackRest' 2 >"$work/host1/archive.yml"
     run 1 <<<'tamadactl edit-config --force --apply /archive.yml'
-    eventually on 1 sh -c '[ "$(tamadactl list | grep -c archive_mode)" = 3 ]'
+    eventually on 1 sh -c '[ "$(tamadactl list | grep -c "^|.*archive_mode")" = 3 ]'
     run 1 <<<'tamadactl restart demo --rolling --force'
     block recovery 'Archive with pgBackRest' 3 | run "$(primary)" postgres
     each back_up
