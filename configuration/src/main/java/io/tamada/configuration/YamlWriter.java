@@ -5,6 +5,7 @@ import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.Tag;
@@ -21,6 +22,17 @@ public final class YamlWriter {
     /// Returns the value in block style, with a trailing newline.
     public static String block(@Nullable Object value) {
         return dump(value, DumperOptions.FlowStyle.BLOCK);
+    }
+
+    /// Like [#block], with the comments of the text that the value was derived from. Those of a key
+    /// that the value lacks are left out, and all of them if the text is not YAML.
+    public static String commented(@Nullable Object value, String original) {
+        String plain = block(value);
+        try {
+            return YamlComments.copy(original, plain);
+        } catch (YAMLException _) {
+            return plain;
+        }
     }
 
     /// Returns the value on one line without a newline, for example `{a: b}`.
