@@ -13,6 +13,9 @@ module io.tamada.dcs {
     exports io.tamada.dcs;
     exports io.tamada.dcs.health;
     exports io.tamada.dcs.tls;
+    exports io.tamada.dcs.identity to
+            io.tamada.dcs.raft,
+            io.tamada.node;
     exports io.tamada.dcs.peer to
             io.tamada.client,
             io.tamada.node,

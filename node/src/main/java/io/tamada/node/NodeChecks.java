@@ -37,8 +37,16 @@ public final class NodeChecks {
     /// @param ports whether to report ports that are in use
     public static List<Finding> validate(
             LocalConfiguration configuration, Map<String, String> environment, boolean ports) {
-        return findings(
-                configuration, environment, ports, found -> untilCreated(configuration, found));
+        List<Finding> findings =
+                findings(
+                        configuration,
+                        environment,
+                        ports,
+                        found -> untilCreated(configuration, found));
+        if (findings.stream().noneMatch(found -> found.severity() == Finding.Severity.REFUSED)) {
+            findings.addAll(Doctor.notices(configuration));
+        }
+        return findings;
     }
 
     private static Finding untilCreated(LocalConfiguration configuration, Finding found) {
@@ -87,6 +95,7 @@ public final class NodeChecks {
         List<Finding> findings = findings(configuration, environment, true, found -> found);
         refuseOn(findings);
         OpenPorts.restApi(configuration).ifPresent(findings::add);
+        findings.addAll(Doctor.notices(configuration));
         return findings;
     }
 

@@ -3,9 +3,7 @@ package io.tamada.node;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.util.Arrays;
+import io.tamada.dcs.identity.HostNames;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -55,22 +53,13 @@ final class OpenPorts {
                 .flatMap(address -> HostPort.parse(address, 1))
                 .filter(address ->
                         address.isWildcard()
-                                || !address.hosts().stream().allMatch(OpenPorts::isLoopback))
+                                || !address.hosts().stream().allMatch(HostNames::isLoopback))
                 .map(_ ->
                         new Finding(
                                 Finding.Severity.NOTICE,
                                 local.placeOf(section, key),
                                 section + "." + key,
                                 warning));
-    }
-
-    private static boolean isLoopback(String host) {
-        try {
-            return Arrays.stream(InetAddress.getAllByName(host))
-                    .allMatch(InetAddress::isLoopbackAddress);
-        } catch (UnknownHostException _) {
-            return false;
-        }
     }
 
     /// Returns null for a missing or empty setting.

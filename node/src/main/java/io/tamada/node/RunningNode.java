@@ -9,6 +9,7 @@ import io.tamada.ha.HaAgent;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.port.PlatformThreads;
+import io.tamada.node.doctor.Doctor;
 import io.tamada.node.doctor.TransitionCheck;
 import io.tamada.node.pooler.Poolers;
 import io.tamada.node.rehearsal.Rehearsals;
@@ -244,6 +245,8 @@ final class RunningNode implements HostProgram {
                         "The configuration was not reloaded; the previous configuration stays in effect");
                 NodeChecks.refuseOn(next.findings());
             }
+            Doctor.notices(next)
+                    .forEach(notice -> LOG.log(System.Logger.Level.WARNING, notice.toString()));
             apply(next);
             configs.awaitReload(RELOAD_WAIT);
         } catch (IOException | RuntimeException e) {

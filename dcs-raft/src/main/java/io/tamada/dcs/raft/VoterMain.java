@@ -72,7 +72,8 @@ public final class VoterMain {
         new CountDownLatch(1).await();
     }
 
-    /// Starts the node. On failure, prints one line to `errors` and returns null.
+    /// Prints any warnings and starts the node. On failure, prints one line to `errors` and returns
+    /// null.
     static @Nullable RecoveringNode started(String[] args, PrintStream errors) {
         try {
             if (args.length != 1) {
@@ -88,7 +89,11 @@ public final class VoterMain {
                     .anyMatch(password -> password != null && password.startsWith("#FIXME"))) {
                 throw new IllegalArgumentException("raft.password: replace the placeholder #FIXME");
             }
-
+            for (String warning : VoterCheck.warnings(settings)) {
+                errors.println(
+                        SystemdJournal.STDERR.marked(
+                                Level.WARNING, "tamada-raft-voter: warning: " + warning));
+            }
             return RecoveringNode.open(
                     settings,
                     RaftProvider.network(settings),

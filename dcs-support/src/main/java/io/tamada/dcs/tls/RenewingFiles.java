@@ -16,7 +16,8 @@ import java.util.function.LongSupplier;
 /// A value that is loaded from PEM files, and loaded again when their content changes.
 ///
 /// While the files are unusable, for example half written or with a key of another certificate, the
-/// previous value stays in use and the problem is logged once. Thread-safe.
+/// previous value stays in use and the problem is logged once. A certificate that has lost a
+/// purpose or a name is loaded after a warning. Thread-safe.
 ///
 /// @param <T> what the files are loaded into
 public final class RenewingFiles<T> {
@@ -27,6 +28,7 @@ public final class RenewingFiles<T> {
     private final Loader<T> loader;
     private final LongSupplier nanos;
     private final Duration interval;
+    private final RenewalCheck renewals;
     private T current;
     private byte[] loadedDigest;
     private long checkedAt;
@@ -66,6 +68,7 @@ public final class RenewingFiles<T> {
         this.interval = interval;
         this.checkedAt = nanos.getAsLong();
         this.loadedDigest = digest(this.files);
+        this.renewals = new RenewalCheck(this.files);
         this.current = loader.load();
     }
 
@@ -92,6 +95,7 @@ public final class RenewingFiles<T> {
     public synchronized void refresh() throws IOException {
         byte[] digest = digest(files);
         if (!Arrays.equals(digest, loadedDigest)) {
+            renewals.losses().forEach(loss -> LOG.log(Level.WARNING, loss));
             current = loader.load();
             loadedDigest = digest;
             LOG.log(Level.INFO, "reloaded the TLS files " + files);

@@ -1,6 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
+import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.process.LibpqDefaults;
@@ -128,6 +129,8 @@ final class AccessCheck implements Check {
         String own = context.text("postgresql", "connect_address");
         if (hosts.isEmpty() && own != null) {
             HostPort.parse(own, 5432).ifPresent(parsed -> hosts.addAll(parsed.hosts()));
+            // No other member connects from the loopback address that this name has here.
+            hosts.removeIf(host -> HostNames.hiddenLoopback(host).isPresent());
         }
         return hosts;
     }

@@ -113,11 +113,15 @@ public record DiagnosticContext(
                         }
                     });
         }
-        if (hosts.isEmpty()) {
-            local.storePeers()
-                    .forEach(partner ->
-                            HostPort.parse(partner, 0).ifPresent(p -> hosts.addAll(p.hosts())));
-        }
+        return hosts.isEmpty() ? partnerHosts(local) : hosts;
+    }
+
+    /// Returns the hosts in the section of the embedded DCS.
+    static Set<String> partnerHosts(LocalConfiguration local) {
+        Set<String> hosts = new LinkedHashSet<>();
+        local.storePeers()
+                .forEach(partner ->
+                        HostPort.parse(partner, 0).ifPresent(p -> hosts.addAll(p.hosts())));
         return hosts;
     }
 

@@ -19,6 +19,8 @@ public final class Doctor {
                     new DataDirectoryCheck(),
                     new SecretsCheck(),
                     new TlsCheck(),
+                    new CertificateUseCheck(),
+                    new LoopbackCheck(),
                     new TransitionCheck(),
                     new AccessCheck(),
                     new ReplicationCheck(),
@@ -43,6 +45,17 @@ public final class Doctor {
                                                 "postgresql.data_dir",
                                                 text)),
                         ProgramsCheck.absent(local, programs).stream())
+                .toList();
+    }
+
+    /// Returns warnings about what would keep other hosts from connecting. They need neither the
+    /// DCS nor a server, and prevent no start or reload.
+    public static List<Finding> notices(LocalConfiguration local) {
+        return Stream.concat(
+                        LoopbackCheck.flaws(local, DiagnosticContext.partnerHosts(local)).stream(),
+                        CertificateUseCheck.flaws(local, local.document().section("postgresql"))
+                                .stream())
+                .map(flaw -> flaw.notice(local))
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
+import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Values;
 import io.tamada.ha.settings.PostgresKeys;
@@ -179,7 +180,11 @@ final class ServerCheck implements Check {
                             "ALTER ROLE " + user + " REPLICATION"));
         } else {
             Server published = published(context, own);
-            stream(context, published, "PostgreSQL at " + published, found);
+            // A login through the loopback address of the name is not what a standby makes.
+            if (HostNames.hiddenLoopback(published.host()).isEmpty()
+                    || HostNames.isSingleHost(published.host(), context.otherHosts())) {
+                stream(context, published, "PostgreSQL at " + published, found);
+            }
         }
     }
 

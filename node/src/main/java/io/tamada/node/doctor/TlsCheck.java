@@ -1,24 +1,18 @@
 package io.tamada.node.doctor;
 
-import io.tamada.configuration.HostPort;
 import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.Errors;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Checks that certificates and keys exist, match, and are valid.
 final class TlsCheck implements Check {
@@ -103,9 +97,6 @@ final class TlsCheck implements Check {
             readers(location, Path.of(key), found);
         } catch (IOException e) {
             found.add(unreadable(location, Path.of(key), e, files.why()));
-        }
-        if (files.section().equals("restapi") && !chain.isEmpty()) {
-            name(context, chain.getFirst(), found);
         }
     }
 
@@ -198,55 +189,6 @@ final class TlsCheck implements Check {
                             location + ": the private key " + key + " is world-readable",
                             "any local user can use it to impersonate this member",
                             "chmod 0600 " + key));
-        }
-    }
-
-    /// Checks that the certificate covers the connect address, which clients verify.
-    private static void name(
-            DiagnosticContext context, X509Certificate certificate, List<Diagnosis> found) {
-        String connect = context.text("restapi", "connect_address");
-        String host =
-                connect == null
-                        ? null
-                        : HostPort.parse(connect, 8008)
-                                .flatMap(parsed -> parsed.hosts().stream().findFirst())
-                                .orElse(null);
-        if (host != null && !names(certificate, host)) {
-            found.add(
-                    Diagnosis.warning(
-                            NAME,
-                            context.named("restapi", "certfile")
-                                    + ": the certificate does not include the name "
-                                    + host
-                                    + " from restapi.connect_address",
-                            "clients and members that verify host names (ctl.verify_peers: full) reject the connection",
-                            "reissue the certificate with that name as a subject alternative name"));
-        }
-    }
-
-    private static boolean names(X509Certificate certificate, String host) {
-        try {
-            @Nullable Collection<List<?>> all = certificate.getSubjectAlternativeNames();
-            List<String> wanted = List.of(host.toLowerCase(java.util.Locale.ROOT), canonical(host));
-            return all != null
-                    && all.stream()
-                            .map(each -> String.valueOf(each.get(1)))
-                            .anyMatch(name ->
-                                    wanted.contains(name.toLowerCase(java.util.Locale.ROOT))
-                                            || (name.startsWith("*.")
-                                                    && host.endsWith(name.substring(1))));
-        } catch (CertificateParsingException e) {
-            return false;
-        }
-    }
-
-    /// Formats an IPv6 address as the JDK does for certificates. Any other host gets a trailing
-    /// dot.
-    private static String canonical(String host) {
-        try {
-            return host.contains(":") ? InetAddress.getByName(host).getHostAddress() : host + ".";
-        } catch (UnknownHostException e) {
-            return host + ".";
         }
     }
 }

@@ -1,0 +1,56 @@
+package io.tamada.dcs.raft;
+
+import io.tamada.dcs.identity.CertificateScope;
+import io.tamada.dcs.identity.CertificateScope.Purpose;
+import io.tamada.dcs.identity.HostNames;
+import io.tamada.dcs.raft.wire.Address;
+import io.tamada.dcs.tls.PemFiles;
+import io.tamada.dcs.tls.PemTls;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Finds what would keep a standalone voter from its partners. A member has the agent's checks.
+final class VoterCheck {
+
+    private VoterCheck() {}
+
+    /// @param settings those of a voter, with `self_addr`
+    static List<String> warnings(RaftSettings settings) {
+        PemTls tls = settings.tls();
+        Path certificate = tls == null ? null : tls.certificate();
+        return Stream.concat(
+                        loopback(settings),
+                        certificate == null ? Stream.empty() : purposes(certificate))
+                .toList();
+    }
+
+    private static Stream<String> loopback(RaftSettings settings) {
+        Address self = Objects.requireNonNull(settings.self());
+        Address bind = Objects.requireNonNull(settings.bind());
+        List<String> partners = settings.partners().stream().map(Address::host).toList();
+        return HostNames.hiddenLoopback(bind.host()).stream()
+                .filter(_ -> !HostNames.isSingleHost(self.host(), partners))
+                .map(bound ->
+                        "this host resolves '%s' to the loopback address %s, so other hosts cannot reach this voter; set raft.bind_addr to 0.0.0.0:%s, or correct the name's address in /etc/hosts"
+                                .formatted(bind.host(), bound.getHostAddress(), bind.port()));
+    }
+
+    private static Stream<String> purposes(Path file) {
+        try {
+            CertificateScope scope =
+                    new CertificateScope((X509Certificate) PemFiles.certificates(file).getFirst());
+            return Stream.of(Purpose.values())
+                    .filter(purpose -> !scope.allows(purpose))
+                    .map(purpose ->
+                            "raft.certfile: the certificate in %s lacks the extended key usage %s, so the other nodes reject it; reissue the certificate with serverAuth and clientAuth"
+                                    .formatted(file, purpose));
+        } catch (IOException _) {
+            // The start fails with the reason.
+            return Stream.empty();
+        }
+    }
+}

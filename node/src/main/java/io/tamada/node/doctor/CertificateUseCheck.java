@@ -1,0 +1,171 @@
+package io.tamada.node.doctor;
+
+import io.tamada.configuration.HostPort;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.dcs.identity.CertificateScope;
+import io.tamada.dcs.identity.CertificateScope.Purpose;
+import io.tamada.dcs.tls.PemFiles;
+import io.tamada.ha.model.Alarm.Severity;
+import io.tamada.ha.model.ConfigDocument;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// Checks that each certificate has the purposes and the name that its setting needs.
+///
+/// Whether the other side verifies them is rarely known here, so none of this prevents a start.
+final class CertificateUseCheck implements Check {
+
+    private static final List<String> ROLES = List.of("superuser", "replication", "rewind");
+    private static final String SERVER_FILE = "postgresql.parameters.ssl_cert_file";
+
+    @Override
+    public List<Diagnosis> examine(DiagnosticContext context) {
+        return flaws(context.local(), context.postgresql()).stream()
+                .map(flaw -> flaw.diagnosis("tls", context))
+                .toList();
+    }
+
+    /// @param postgresql that section, with the dynamic configuration if it is known
+    static List<Flaw> flaws(LocalConfiguration local, ConfigDocument postgresql) {
+        Review review =
+                new Review(
+                        local.document()
+                                .patched(
+                                        ConfigDocument.of(Map.of("postgresql", postgresql.root()))),
+                        new ArrayList<>());
+        store(local, review);
+        String unreachable = "tamadactl and other clients that verify it cannot reach this member";
+        review.purpose("restapi.certfile", Purpose.SERVER, Severity.WARNING, unreachable);
+        review.name(
+                "restapi.certfile",
+                "restapi.connect_address",
+                CertificateScope::covers,
+                "tamadactl and other clients that verify that name reject the connection");
+        review.purpose(
+                "ctl.certfile",
+                Purpose.CLIENT,
+                Severity.WARNING,
+                "members with restapi.verify_client reject this member and its tamadactl");
+        postgres(review);
+        return review.found();
+    }
+
+    /// The DCS sections use one of two setting names. The embedded DCS always verifies both sides.
+    private static void store(LocalConfiguration local, Review review) {
+        String section = local.storeSection();
+        review.purpose(
+                section + ".cert",
+                Purpose.CLIENT,
+                Severity.WARNING,
+                "a DCS that verifies client certificates rejects this member and its tamadactl");
+        Severity severity = local.storePeers().isEmpty() ? Severity.WARNING : Severity.CRITICAL;
+        review.purpose(
+                section + ".certfile",
+                Purpose.CLIENT,
+                severity,
+                "the DCS rejects TLS connections from this member and its tamadactl");
+        if (local.storeListenSetting().isPresent()) {
+            review.purpose(
+                    section + ".certfile",
+                    Purpose.SERVER,
+                    severity,
+                    "the other members cannot connect to this DCS server with TLS");
+        }
+    }
+
+    private static void postgres(Review review) {
+        List<String> modes = new ArrayList<>();
+        for (String role : ROLES) {
+            String login = "postgresql.authentication." + role;
+            review.purpose(
+                    login + ".sslcert",
+                    Purpose.CLIENT,
+                    Severity.WARNING,
+                    "a server that verifies client certificates rejects this login");
+            modes.add(Objects.toString(review.text(login + ".sslmode")));
+        }
+        review.purpose(
+                SERVER_FILE,
+                Purpose.SERVER,
+                Severity.WARNING,
+                "logins that verify the server's certificate fail");
+        if (modes.contains("verify-full")) {
+            review.name(
+                    SERVER_FILE,
+                    "postgresql.connect_address",
+                    (scope, host) -> scope.covers(host) || scope.hasName(host),
+                    "logins to that name with sslmode verify-full fail");
+        }
+    }
+
+    /// Collects the flaws of a configuration. Settings are given by their dotted names.
+    private record Review(ConfigDocument settings, List<Flaw> found) {
+
+        void purpose(String setting, Purpose purpose, Severity severity, String why) {
+            if (read(setting).filter(scope -> !scope.allows(purpose)).isPresent()) {
+                found.add(
+                        new Flaw(
+                                setting,
+                                severity,
+                                "the certificate in %s lacks the extended key usage %s"
+                                        .formatted(text(setting), purpose),
+                                why,
+                                "reissue the certificate with serverAuth and clientAuth"));
+            }
+        }
+
+        /// @param address the setting with the host that clients connect to
+        void name(
+                String setting,
+                String address,
+                BiPredicate<CertificateScope, String> accepted,
+                String why) {
+            String host =
+                    Optional.ofNullable(text(address))
+                            .flatMap(text -> HostPort.parse(text, 1))
+                            .flatMap(parsed -> parsed.hosts().stream().findFirst())
+                            .orElse(null);
+            if (host != null
+                    && read(setting).filter(scope -> !accepted.test(scope, host)).isPresent()) {
+                found.add(
+                        new Flaw(
+                                setting,
+                                Severity.WARNING,
+                                "the certificate in %s does not include the name %s from %s"
+                                        .formatted(text(setting), host, address),
+                                why,
+                                "reissue the certificate with that name as a subject alternative name"));
+            }
+        }
+
+        @Nullable String text(String setting) {
+            return DiagnosticContext.text(settings, setting.split("\\.", -1));
+        }
+
+        /// Whatever loads an unusable file reports it.
+        private Optional<CertificateScope> read(String setting) {
+            String file = text(setting);
+            if (file == null || file.isBlank()) {
+                return Optional.empty();
+            }
+            try {
+                String base = setting.equals(SERVER_FILE) ? text("postgresql.data_dir") : null;
+                Path path = Path.of(Objects.toString(base, "")).resolve(file);
+                return PemFiles.certificates(path).getFirst() instanceof X509Certificate first
+                        ? Optional.of(new CertificateScope(first))
+                        : Optional.empty();
+            } catch (IOException | InvalidPathException _) {
+                return Optional.empty();
+            }
+        }
+    }
+}

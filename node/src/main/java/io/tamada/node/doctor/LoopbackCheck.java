@@ -1,0 +1,84 @@
+package io.tamada.node.doctor;
+
+import io.tamada.configuration.HostPort;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.dcs.identity.HostNames;
+import io.tamada.ha.model.Alarm.Severity;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Finds ports that other hosts cannot reach, because this host resolves the name that they are
+/// bound to as a loopback address.
+final class LoopbackCheck implements Check {
+
+    /// A port that the other members connect to.
+    ///
+    /// @param listen the key of the address that is bound
+    /// @param published the key of the address that the others use
+    /// @param remedy the key to set
+    private record Port(
+            String section, String listen, String published, String remedy, String server) {}
+
+    @Override
+    public List<Diagnosis> examine(DiagnosticContext context) {
+        return flaws(context.local(), context.otherHosts()).stream()
+                .map(flaw -> flaw.diagnosis("addresses", context))
+                .toList();
+    }
+
+    /// @param others the hosts of the other members, as far as they are known
+    static List<Flaw> flaws(LocalConfiguration local, Set<String> others) {
+        List<Port> ports = new ArrayList<>();
+        local.storeListenSetting()
+                .map(key ->
+                        new Port(
+                                local.storeSection(),
+                                key,
+                                "self_addr",
+                                "bind_addr",
+                                "the DCS server"))
+                .ifPresent(ports::add);
+        ports.add(new Port("restapi", "listen", "connect_address", "listen", "the REST API"));
+        ports.add(new Port("postgresql", "listen", "connect_address", "listen", "PostgreSQL"));
+        return ports.stream().flatMap(port -> flaw(local, port, others).stream()).toList();
+    }
+
+    private static Optional<Flaw> flaw(LocalConfiguration local, Port port, Set<String> others) {
+        HostPort listen = address(local, port.section(), port.listen()).orElse(null);
+        if (listen == null || listen.isWildcard()) {
+            return Optional.empty();
+        }
+        // PostgreSQL binds every address of a name, and Java only the first.
+        if (port.section().equals("postgresql")
+                && !listen.hosts().stream().allMatch(HostNames::isLoopback)) {
+            return Optional.empty();
+        }
+        for (String name : listen.hosts()) {
+            InetAddress bound = HostNames.hiddenLoopback(name).orElse(null);
+            String published =
+                    address(local, port.section(), port.published())
+                            .flatMap(address -> address.hosts().stream().findFirst())
+                            .orElse(name);
+            if (bound != null && !HostNames.isSingleHost(published, others)) {
+                return Optional.of(
+                        new Flaw(
+                                port.section() + "." + port.listen(),
+                                others.isEmpty() ? Severity.WARNING : Severity.CRITICAL,
+                                "this host resolves '%s' to the loopback address %s"
+                                        .formatted(name, bound.getHostAddress()),
+                                "other hosts cannot reach " + port.server() + " of this member",
+                                "set %s.%s to 0.0.0.0:%s, or correct the name's address in /etc/hosts"
+                                        .formatted(port.section(), port.remedy(), listen.port())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<HostPort> address(LocalConfiguration local, String... path) {
+        return Optional.ofNullable(DiagnosticContext.text(local.document(), path))
+                .flatMap(text -> HostPort.parse(text, 5432));
+    }
+}
