@@ -9,7 +9,7 @@ Summary: High availability for PostgreSQL
 License: Apache-2.0
 AutoReqProv: no
 Requires(pre): shadow-utils
-Requires: coreutils, findutils, grep, glibc >= %{glibc_version}
+Requires: coreutils, findutils, grep, openssl, glibc >= %{glibc_version}
 
 %description
 Elects a primary through a distributed configuration store (DCS), configures

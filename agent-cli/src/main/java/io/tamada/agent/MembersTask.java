@@ -7,7 +7,11 @@ import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.node.generate.Host;
+import io.tamada.node.generate.MemberCertificates;
 import io.tamada.node.generate.MemberFiles;
+import io.tamada.node.generate.TlsSettings;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -15,8 +19,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Implements `--generate-members`.
@@ -25,21 +32,26 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
     /// @param hosts each as `[NAME=]ADDRESS`
     /// @param scope null for that of the sample
     /// @param join the configuration of an existing member; null for a new cluster
+    /// @param tls whether to write certificates too
     record Request(
-            Path directory, List<String> hosts, @Nullable String scope, @Nullable Path join) {}
+            Path directory,
+            List<String> hosts,
+            @Nullable String scope,
+            @Nullable Path join,
+            boolean tls) {}
 
     int run(Request request) {
         try {
-            List<MemberFiles.Host> hosts = new ArrayList<>();
+            List<Host> hosts = new ArrayList<>();
             for (String host : request.hosts()) {
                 hosts.add(
-                        MemberFiles.Host.parse(
+                        Host.parse(
                                 host, request.join() == null ? "node" + (hosts.size() + 1) : null));
             }
             if (request.join() == null) {
                 found(request, hosts);
             } else {
-                join(request, read(request.join()), hosts);
+                join(request, request.join(), hosts);
             }
             return AgentMain.OK;
         } catch (IllegalArgumentException e) {
@@ -51,37 +63,141 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                             + " exists, so nothing was written; choose another directory");
         } catch (IOException e) {
             err.println("tamada: cannot write to " + request.directory() + ": " + e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
         return AgentMain.REFUSED;
     }
 
-    private void found(Request request, List<MemberFiles.Host> hosts) throws IOException {
+    private void found(Request request, List<Host> hosts) throws IOException, InterruptedException {
         // Strict synchronous mode would block the commits of a smaller cluster.
         boolean small = hosts.size() < 3;
-        ConfigDocument sample =
-                read(
-                        Path.of(
-                                System.getProperty("tamada.home", "/opt/tamada"),
-                                "examples",
-                                small ? "two-members.yml" : "three-members.yml"));
+        String name = small ? "two-members.yml" : "three-members.yml";
+        Path file = Path.of(System.getProperty("tamada.home", "/opt/tamada"), "examples", name);
+        ConfigDocument sample = read(file);
+        String dcs = dcs(sample);
         if (request.scope() != null) {
             sample = sample.patched(ConfigDocument.of(Map.of("scope", request.scope())));
         }
-        write(request.directory(), MemberFiles.founding(sample, dcs(sample), hosts));
+        if (request.tls()) {
+            sample = TlsSettings.addedTo(sample, dcs);
+        }
+        String preface =
+                """
+                # Written by tamada --generate-members from the sample %s. The other comments are
+                # the sample's, and describe its layout, which may differ from that of this cluster.
+                #
+                """
+                        .formatted(name);
+        Map<String, String> files =
+                texts(MemberFiles.founding(sample, dcs, hosts), preface + Files.readString(file));
+        if (request.tls()) {
+            files.putAll(new MemberCertificates(new SystemTime()).founding(hosts));
+        }
+        write(request.directory(), files);
         if (small) {
-            err.println(
-                    "warning: replication is asynchronous, and there is no failover until the DCS has three voters; see docs/planning.md");
+            warn(
+                    "replication is asynchronous. Until the DCS has three voters there is no failover, and the loss of any host, even a standby's, stops all writes; see docs/planning.md");
+        }
+        warnOfNetworks(hosts, hosts);
+    }
+
+    private void join(Request request, Path file, List<Host> hosts)
+            throws IOException, InterruptedException {
+        ConfigDocument member = read(file);
+        String dcs = dcs(member);
+        Map<String, ConfigDocument> joining = MemberFiles.joining(member, dcs, hosts);
+        for (String name : namesIn(request.directory(), member)) {
+            // A file that would be overwritten has its own error.
+            hosts.stream()
+                    .filter(host -> !host.name().equals(name))
+                    .forEach(host -> host.requireOtherSlotThan(name));
+        }
+        Map<String, String> files =
+                texts(joining, Files.isRegularFile(file) ? Files.readString(file) : "");
+        List<String> expected = TlsSettings.certificates(member, dcs);
+        if (request.tls()) {
+            if (expected.isEmpty()) {
+                throw new IllegalArgumentException(
+                        file
+                                + " has no TLS, and a new member must match the others; omit --tls, or turn on TLS first as docs/security.md describes");
+            }
+            files.putAll(
+                    new MemberCertificates(new SystemTime())
+                            .joining(request.directory(), trusted(file, member, dcs), hosts));
+        }
+        write(request.directory(), files);
+        if (!request.tls() && !expected.isEmpty()) {
+            warn(
+                    "no certificate was written, but each new host needs its own in %s, from the cluster's CA; --tls writes it if that CA's ca.crt and ca.key are in %s"
+                            .formatted(String.join(" and ", expected), request.directory()));
+        } else if (request.tls() && !expected.equals(List.of(TlsSettings.CERTIFICATE))) {
+            warn(
+                    "the new files expect the certificate in %s, as the member's does; install it and its key where they say"
+                            .formatted(String.join(" and ", expected)));
+        }
+        joining.forEach((name, written) ->
+                MemberFiles.widened(member, written)
+                        .forEach(setting ->
+                                warn(
+                                        "%s.yml: %s has all addresses, because a host may resolve its own name to 127.0.1.1; to listen on one, give the host's IP address"
+                                                .formatted(name, setting))));
+        warnOfNetworks(hosts, MemberFiles.withMember(member, hosts));
+        MemberFiles.missingRules(member, hosts)
+                .forEach(rule ->
+                        warn(
+                                "add this to postgresql.pg_hba on the existing members, and reload them: "
+                                        + rule));
+    }
+
+    /// Returns the member's CA files that are installed beside its configuration. Any other path
+    /// may be meant for another host, and belong to another cluster here.
+    private static List<Path> trusted(Path file, ConfigDocument member, String dcs) {
+        Path installed = file.toAbsolutePath().normalize();
+        return TlsSettings.authorities(member, dcs).stream()
+                .map(Path::of)
+                .filter(ca -> ca.resolveSibling(installed.getFileName()).equals(installed))
+                .filter(Files::isReadable)
+                .toList();
+    }
+
+    /// Returns the names of the cluster's members whose files are in a directory.
+    private List<String> namesIn(Path directory, ConfigDocument member) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".yml"))
+                    .map(file ->
+                            new ConfigurationReader(file, Map.of(), providers).given().document())
+                    .filter(other -> Objects.equals(other.at("scope"), member.at("scope")))
+                    .map(other -> Objects.toString(other.at("name"), ""))
+                    .filter(name -> !name.isBlank())
+                    .toList();
         }
     }
 
-    private void join(Request request, ConfigDocument member, List<MemberFiles.Host> hosts)
-            throws IOException {
-        write(request.directory(), MemberFiles.joining(member, dcs(member), hosts));
-        MemberFiles.missingRules(member, hosts)
-                .forEach(rule ->
-                        err.println(
-                                "warning: add this to postgresql.pg_hba on the existing members, and reload them: "
-                                        + rule));
+    private void warnOfNetworks(List<Host> hosts, List<Host> cluster) {
+        hosts.stream()
+                .filter(host -> host.hasUnknownNetwork(cluster))
+                .forEach(host ->
+                        warn(
+                                "'%s' has only a loopback address here, so postgresql.pg_hba may lack its network; if other hosts connect, add it to every file, or give the IP address"
+                                        .formatted(host.address())));
+    }
+
+    private void warn(String text) {
+        err.println("warning: " + text);
+    }
+
+    /// Returns the contents of the members' files by their names.
+    ///
+    /// @param original the text whose comments they keep
+    private static Map<String, String> texts(Map<String, ConfigDocument> members, String original) {
+        Map<String, String> files = new LinkedHashMap<>();
+        members.forEach((name, member) ->
+                files.put(name + ".yml", YamlWriter.commented(member.root(), original)));
+        return files;
     }
 
     private ConfigDocument read(Path file) {
@@ -109,17 +225,17 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                                         + providers.sections()));
     }
 
-    /// Writes all files or none, because those of two runs have different passwords.
-    private void write(Path directory, Map<String, ConfigDocument> files) throws IOException {
+    /// Writes all files or none, because those of two runs have different passwords and CAs.
+    private void write(Path directory, Map<String, String> files) throws IOException {
         DurableFiles.createDirectories(directory);
         List<Path> written = new ArrayList<>();
         try {
-            for (Map.Entry<String, ConfigDocument> member : files.entrySet()) {
+            for (Map.Entry<String, String> file : files.entrySet()) {
                 written.add(
                         Files.createFile(
-                                directory.resolve(member.getKey() + ".yml"),
+                                directory.resolve(file.getKey()),
                                 PosixFilePermissions.asFileAttribute(DurableFiles.OWNER_ONLY)));
-                Files.writeString(written.getLast(), YamlWriter.block(member.getValue().root()));
+                Files.writeString(written.getLast(), file.getValue());
             }
         } catch (IOException e) {
             for (Path file : written) {

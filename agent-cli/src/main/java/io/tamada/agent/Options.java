@@ -44,7 +44,8 @@ record Options(
             """
             Usage: tamada [OPTION]... [CONFIG.yml|DIRECTORY]
                    tamada doctor [--json] [CONFIG.yml|DIRECTORY]
-                   tamada --generate-members DIRECTORY [--scope NAME|--join FILE] [NAME=]ADDRESS...
+                   tamada --generate-members DIRECTORY [--tls] [--scope NAME|--join FILE]
+                          [NAME=]ADDRESS...
 
             Runs a PostgreSQL server as a member of a high-availability cluster. The members
             elect a primary and fail over automatically.
@@ -71,6 +72,9 @@ record Options(
                                         (default: PGHOST and the other libpq variables)
               --generate-members        write DIRECTORY/NAME.yml for each host, with new shared
                                         passwords, and exit; overwrites nothing
+              --tls                     with --generate-members: require TLS, and write NAME.crt,
+                                        NAME.key, ca.crt and ca.key with openssl; with --join,
+                                        sign with the ca.crt and ca.key in DIRECTORY
               --scope NAME              with --generate-members: the cluster name (default: demo)
               --join FILE               with --generate-members: the hosts join the cluster of the
                                         member that has this configuration
@@ -79,7 +83,7 @@ record Options(
               --help, -h                print this help, and exit
 
             Examples:
-              tamada --generate-members cluster 10.0.0.1 10.0.0.2 10.0.0.3
+              tamada --generate-members cluster --tls 10.0.0.1 10.0.0.2 10.0.0.3
               tamada /etc/tamada/node.yml
               tamada --validate-config /etc/tamada/node.yml
               tamada doctor /etc/tamada/node.yml
@@ -138,6 +142,7 @@ record Options(
         boolean ignorePort = false;
         boolean print = false;
         boolean json = false;
+        boolean tls = false;
         Iterator<String> rest = arguments.iterator();
         while (rest.hasNext()) {
             String argument = rest.next();
@@ -150,6 +155,7 @@ record Options(
                 case "--ignore-listen-port", "-i" -> ignorePort = true;
                 case "--print", "-p" -> print = true;
                 case "--json" -> json = true;
+                case "--tls" -> tls = true;
                 default -> {
                     String[] option = argument.split("=", 2);
                     if (EXAMPLES.containsKey(option[0])) {
@@ -183,10 +189,10 @@ record Options(
                     false,
                     false,
                     null,
-                    task == Task.MEMBERS ? members(words, values) : null);
+                    task == Task.MEMBERS ? members(words, values, tls) : null);
         }
-        if (!values.isEmpty()) {
-            throw new UsageException("--scope and --join require --generate-members");
+        if (!values.isEmpty() || tls) {
+            throw new UsageException("--tls, --scope and --join require --generate-members");
         }
         if (words.size() > 1) {
             throw new UsageException(
@@ -202,8 +208,8 @@ record Options(
                 null);
     }
 
-    private static MembersTask.Request members(List<String> words, Map<String, String> values)
-            throws UsageException {
+    private static MembersTask.Request members(
+            List<String> words, Map<String, String> values, boolean tls) throws UsageException {
         if (words.size() < 2 || words.getFirst().matches("(\\d+\\.){3}\\d+|[^/]*[=:][^/]*")) {
             throw new UsageException("--generate-members requires a directory, and then the hosts");
         }
@@ -219,7 +225,8 @@ record Options(
                 path(words.getFirst()),
                 words.subList(1, words.size()),
                 scope,
-                join == null ? null : path(join));
+                join == null ? null : path(join),
+                tls);
     }
 
     private static Task only(Set<Task> tasks) throws UsageException {

@@ -1,10 +1,10 @@
 package io.tamada.node.generate;
 
+import io.tamada.configuration.HostPort;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.pg.hba.HbaRules;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -12,10 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,66 +22,9 @@ public final class MemberFiles {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final String SAMPLE_NETWORK = "10.0.0.0/24";
 
-    /// A host on the command line.
-    ///
-    /// @param address an IP address without brackets, or a host name
-    public record Host(String name, String address) {
-        private static final Pattern FORM =
-                Pattern.compile(
-                        "(?:(\\w[\\w.-]{0,62})=)?(?:\\[?(\\p{XDigit}*:\\p{XDigit}*:[\\p{XDigit}:.]*)]?|(\\w[\\w.-]*))");
-
-        /// Parses `[NAME=]ADDRESS`.
-        ///
-        /// @param defaultName null if a name is required
-        public static Host parse(String text, @Nullable String defaultName) {
-            Matcher host = FORM.matcher(text);
-            if (!host.matches()) {
-                throw new IllegalArgumentException(
-                        "'"
-                                + text
-                                + "' is not a host; expected ADDRESS or NAME=ADDRESS, without a port");
-            }
-            String name = host.group(1) == null ? defaultName : host.group(1);
-            if (name == null) {
-                throw new IllegalArgumentException(
-                        "'%s': a joining member needs a name that no other has, as in node4=%s"
-                                .formatted(text, text));
-            }
-            return new Host(name, Objects.requireNonNullElse(host.group(2), host.group(3)));
-        }
-
-        /// Returns this host with the port of another address.
-        String withPortOf(@Nullable Object other) {
-            String text = String.valueOf(other);
-            return (address.contains(":") ? "[" + address + "]" : address)
-                    + text.substring(hostOf(text).length());
-        }
-
-        InetAddress resolved() {
-            try {
-                InetAddress found = InetAddress.getByName(address);
-                boolean abbreviated =
-                        address.matches("[0-9.]+") && !found.getHostAddress().equals(address);
-                if (!found.isAnyLocalAddress() && !abbreviated) {
-                    return found;
-                }
-            } catch (UnknownHostException _) {
-                // The message below covers this.
-            }
-            throw new IllegalArgumentException(
-                    "'"
-                            + address
-                            + "' is neither the IP address of a host nor a name that resolves here");
-        }
-
-        /// Returns its /24 or /64 network.
-        String network() {
-            String ip = resolved().getHostAddress();
-            return ip.contains(":")
-                    ? ip.replaceFirst("(:[^:]+){4}$", "::/64")
-                    : ip.replaceFirst("\\d+$", "0/24");
-        }
-    }
+    /// The listen addresses that are the same on every host.
+    private static final String ON_ANY_HOST =
+            "\\*?|0\\.0\\.0\\.0|localhost|127\\.0\\.0\\.1|\\[?::1?]?";
 
     private MemberFiles() {}
 
@@ -93,7 +33,7 @@ public final class MemberFiles {
     /// @param dcs the name of the sample's DCS section
     public static Map<String, ConfigDocument> founding(
             ConfigDocument sample, String dcs, List<Host> hosts) {
-        List<String> networks = hosts.stream().map(Host::network).distinct().toList();
+        List<String> networks = hosts.stream().map(host -> host.network(hosts)).distinct().toList();
         List<String> rules =
                 texts(sample.at("postgresql", "pg_hba")).stream()
                         .flatMap(rule ->
@@ -118,6 +58,7 @@ public final class MemberFiles {
                                 + host.address()
                                 + " has the name or address of the existing member");
             }
+            host.requireOtherSlotThan(String.valueOf(member.at("name")));
         }
         Map<String, @Nullable Object> root = new LinkedHashMap<>(member.root());
         root.keySet().removeAll(List.of("bootstrap", "tags"));
@@ -147,6 +88,9 @@ public final class MemberFiles {
     public static List<String> missingRules(ConfigDocument member, List<Host> hosts) {
         List<String> present = texts(member.at("postgresql", "pg_hba"));
         Set<String> missing = new LinkedHashSet<>();
+        List<Host> all = withMember(member, hosts);
+        String type =
+                present.stream().anyMatch(rule -> rule.startsWith("hostssl")) ? "hostssl" : "host";
         for (String role : List.of("replication", "rewind")) {
             String database = role.equals("rewind") ? "postgres" : role;
             for (Host host : hosts) {
@@ -154,15 +98,39 @@ public final class MemberFiles {
                         && member.at("postgresql", "authentication", role, "username")
                                 instanceof String user
                         && HbaRules.of(present)
-                                .candidates(database, user, host.resolved().getHostAddress(), false)
+                                .candidates(
+                                        database, user, host.seenBy(all).getHostAddress(), false)
                                 .isEmpty()) {
                     missing.add(
-                            "host %s \"%s\" %s scram-sha-256"
-                                    .formatted(database, user, host.network()));
+                            "%s %s \"%s\" %s scram-sha-256"
+                                    .formatted(type, database, user, host.network(all)));
                 }
             }
         }
         return List.copyOf(missing);
+    }
+
+    /// Returns the hosts, and that of an existing member.
+    public static List<Host> withMember(ConfigDocument member, List<Host> hosts) {
+        Host own =
+                new Host(
+                        String.valueOf(member.at("name")),
+                        ownHost(member).replaceAll("[\\[\\]]", ""));
+        return Stream.concat(Stream.of(own), hosts.stream()).toList();
+    }
+
+    /// Returns the settings in which a file listens on all addresses although its template does
+    /// not.
+    public static List<String> widened(ConfigDocument template, ConfigDocument file) {
+        return Stream.of("restapi", "postgresql")
+                .filter(section -> isWildcard(file.at(section, "listen")))
+                .filter(section -> !isWildcard(template.at(section, "listen")))
+                .map(section -> section + ".listen")
+                .toList();
+    }
+
+    private static boolean isWildcard(@Nullable Object address) {
+        return HostPort.parse(String.valueOf(address), 1).filter(HostPort::isWildcard).isPresent();
     }
 
     /// @param voters those that exist already
@@ -193,6 +161,9 @@ public final class MemberFiles {
                                 + host.address()
                                 + ": the name or address is given twice");
             }
+            hosts.stream()
+                    .filter(other -> !other.name().equals(host.name()))
+                    .forEach(other -> host.requireOtherSlotThan(other.name()));
         }
         return files;
     }
@@ -201,49 +172,50 @@ public final class MemberFiles {
     private static ConfigDocument moved(ConfigDocument template, String dcs, Host host) {
         ConfigDocument file = template.patched(ConfigDocument.of(Map.of("name", host.name())));
         for (String section : List.of("restapi", "postgresql", dcs)) {
-            for (String key :
-                    List.of(
-                            "connect_address",
-                            "proxy_address",
-                            "self_addr",
-                            "listen",
-                            "bind_addr")) {
+            for (String key : List.of("connect_address", "proxy_address", "self_addr")) {
                 if (template.at(section, key) instanceof String address) {
-                    boolean listens = key.equals("listen") || key.equals("bind_addr");
-                    file =
-                            with(
-                                    file,
-                                    section,
-                                    key,
-                                    listens ? listening(address, host) : host.withPortOf(address));
+                    file = with(file, section, key, host.withPortOf(address));
                 }
             }
+            if (template.at(section, "listen") instanceof String address) {
+                file = with(file, section, "listen", listening(address, host, "*"));
+            }
+        }
+        // Without `bind_addr`, the embedded DCS listens on `self_addr`.
+        Object bound = template.at(dcs, "bind_addr");
+        if (bound != null) {
+            file = with(file, dcs, "bind_addr", listening(bound.toString(), host, "[::]"));
+        } else if (host.isNamed() && file.at(dcs, "self_addr") instanceof String own) {
+            file = with(file, dcs, "bind_addr", listening(own, host, "[::]"));
         }
         return file;
     }
 
-    /// Keeps wildcards and loopback addresses.
-    private static String listening(String addresses, Host host) {
+    /// Keeps wildcards and loopback addresses. A host that is given by name listens on all
+    /// addresses, because it may resolve its own name to a loopback address: the other hosts then
+    /// reach it at one address, and it reaches itself at another.
+    ///
+    /// @param withIpv6 the wildcard of this setting that includes IPv6
+    private static String listening(String addresses, Host host, String withIpv6) {
         String hosts = hostOf(addresses);
-        return Stream.of(hosts.split(",", -1))
-                .map(String::strip)
-                .map(each ->
-                        each.equals("0.0.0.0") && host.resolved() instanceof Inet6Address
-                                ? "*"
-                                : each)
-                .map(each ->
-                        each.matches("\\*?|0\\.0\\.0\\.0|localhost|127\\.0\\.0\\.1|\\[?::1?]?")
-                                ? each
-                                : host.withPortOf(""))
+        String port = addresses.substring(hosts.length());
+        String wildcard = host.resolved() instanceof Inet6Address ? withIpv6 : "0.0.0.0";
+        List<String> given = Stream.of(hosts.split(",", -1)).map(String::strip).toList();
+        if (host.isNamed() && !given.stream().allMatch(each -> each.matches(ON_ANY_HOST))) {
+            return wildcard + port;
+        }
+        return given.stream()
+                .map(each -> each.matches(ON_ANY_HOST) ? each : host.withPortOf(""))
+                .map(each -> each.equals("0.0.0.0") ? wildcard : each)
                 .distinct()
-                .collect(Collectors.joining(",", "", addresses.substring(hosts.length())));
+                .collect(Collectors.joining(",", "", port));
     }
 
     private static String ownHost(ConfigDocument member) {
         return hostOf(String.valueOf(member.at("postgresql", "connect_address")));
     }
 
-    private static String hostOf(String address) {
+    static String hostOf(String address) {
         return address.replaceFirst(":\\d+$", "");
     }
 
@@ -268,7 +240,7 @@ public final class MemberFiles {
         return file.patched(ConfigDocument.of(Map.of(section, Map.of(key, value))));
     }
 
-    private static List<String> texts(@Nullable Object value) {
+    static List<String> texts(@Nullable Object value) {
         return (value instanceof List<?> list ? list.stream() : Stream.ofNullable(value))
                 .map(String::valueOf)
                 .toList();

@@ -1,10 +1,14 @@
 package io.tamada.node.generate;
 
+import java.net.DatagramSocket;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Optional;
 
 /// The name of this host, and the address at which other hosts can probably reach it.
 record OwnAddress(String host, String ip) {
@@ -21,6 +25,18 @@ record OwnAddress(String host, String ip) {
             return new OwnAddress(host, ip.contains(":") ? "[" + ip + "]" : ip);
         } catch (UnknownHostException e) {
             return new OwnAddress(Template.UNFILLED, Template.UNFILLED);
+        }
+    }
+
+    /// Returns the address from which this host would connect to another; empty without a route.
+    /// Nothing is sent.
+    static Optional<InetAddress> toward(InetAddress other) {
+        int anyPort = 9;
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(new InetSocketAddress(other, anyPort));
+            return Optional.of(socket.getLocalAddress()).filter(own -> !own.isAnyLocalAddress());
+        } catch (SocketException _) {
+            return Optional.empty();
         }
     }
 }
