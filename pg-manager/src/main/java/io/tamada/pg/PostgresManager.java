@@ -97,6 +97,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -127,6 +128,9 @@ public final class PostgresManager implements PostgresControl {
 
     /// With its own runner, because the commands of the server's count as the progress of a task.
     private final Callbacks scripts = new Callbacks(new CommandRunner());
+
+    /// Whether the next [PostgresOrder.Configure] follows an operator's reload.
+    private final AtomicBoolean reloaded = new AtomicBoolean();
 
     private final RoleCallbacks callbacks = new RoleCallbacks(this::runCallback);
     private final StorageProbe storage;
@@ -312,8 +316,9 @@ public final class PostgresManager implements PostgresControl {
     }
 
     /// Forces a server reload at the next [PostgresOrder.Configure], even if no setting has
-    /// changed. Use this after renewing certificates.
+    /// changed. Use this after renewing certificates. A callback that has failed then runs again.
     public void readFilesAgain() {
+        reloaded.set(true);
         configuration.readFilesAgain();
     }
 
@@ -647,6 +652,9 @@ public final class PostgresManager implements PostgresControl {
                 ServerSettings wanted = effective.apply(cluster);
                 if (wanted != null) {
                     use(wanted);
+                }
+                if (reloaded.getAndSet(false)) {
+                    scripts.repeatFailed(instance.settings);
                 }
                 yield configuration.configure(instance, cluster, by);
             }

@@ -223,7 +223,7 @@ class WrongSurroundingsTest {
         assertThat(one.manager.problems())
                 .singleElement()
                 .asString()
-                .contains("postgresql.callbacks.on_start", "hang", "is still running");
+                .startsWith("postgresql.callbacks.on_start is still running");
         Object all = Objects.requireNonNull(one.section.put("callbacks", Map.of()));
         one.manager.settings(one.settings());
         assertThat(one.manager.problems()).isEmpty();
@@ -233,7 +233,7 @@ class WrongSurroundingsTest {
         one.succeed(STOP);
 
         TestServer.awaitTrue("the next one", () -> Files.exists(folder.resolve("next")));
-        assertThat(one.manager.problems()).isEmpty();
+        TestServer.awaitTrue("its success", () -> one.manager.problems().isEmpty());
         startsAgain();
     }
 

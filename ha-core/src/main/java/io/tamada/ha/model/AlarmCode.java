@@ -34,6 +34,7 @@ public record AlarmCode(String id, Severity severity) {
     public static final AlarmCode LOGICAL_SLOT_LOST = warning("logical_slot_lost");
     public static final AlarmCode NOT_ARCHIVED = warning("shutdown_checkpoint_not_archived");
     public static final AlarmCode SITE_HANDOVER_INCOMPLETE = critical("site_handover_incomplete");
+    public static final AlarmCode CALLBACK_FAILED = warning("callback_failed");
 
     public static final AlarmCode COMMITS_BLOCKED = critical("commits_blocked");
     public static final AlarmCode SLOT_RETAINS_WAL = warning("slot_retains_wal");

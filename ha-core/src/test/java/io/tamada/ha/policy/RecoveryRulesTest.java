@@ -7,12 +7,17 @@ import static io.tamada.ha.policy.Given.upstreamOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.OperatorRequest;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
@@ -27,6 +32,7 @@ import io.tamada.ha.port.PostgresTask.StartStandby;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -335,6 +341,26 @@ class RecoveryRulesTest {
         diverged().sync("b", "a", 0).turn().ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
         diverged().sync("b", "c", 0).turn().ends(Rule.REWIND);
         diverged().sync("b", "a,c", 1).without("c").turn().ends(Rule.REWIND);
+    }
+
+    @Test
+    void a_voter_waits_for_a_stopped_standby_whose_only_alarm_is_a_failed_callback() {
+        besideStoppedStandby(AlarmCode.CALLBACK_FAILED).turn().ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
+        besideStoppedStandby(AlarmCode.START_FAILED).turn().ends(Rule.REWIND);
+    }
+
+    private Given besideStoppedStandby(AlarmCode code) {
+        Alarm alarm = code.problem("failed", "").since(null);
+        ConfigDocument extra =
+                ConfigDocument.of(
+                        Map.of(
+                                MemberStatus.ALARM,
+                                alarm.text(),
+                                MemberStatus.ALARMS,
+                                List.of(alarm.document())));
+        return diverged()
+                .sync("b", "a,c", 1)
+                .member("c", m -> m.state(PostgresState.STOPPED).extra(extra));
     }
 
     @Test

@@ -3,17 +3,17 @@ package io.tamada.pg.server;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Values;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.server.CallbackFailures.Notice;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.ShellWords;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the user's callback commands asynchronously.
@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Callbacks {
 
     private static final System.Logger LOG = System.getLogger(Callbacks.class.getName());
+    private static final String NOT_STARTED = "could not be started";
 
     public enum Event {
         ON_START,
@@ -34,63 +35,81 @@ public final class Callbacks {
         String text() {
             return name().toLowerCase(java.util.Locale.ROOT);
         }
+
+        String setting() {
+            return "postgresql.callbacks." + text();
+        }
     }
 
     private final CommandRunner runner;
     private final Lane ordinary = new Lane();
     private final Lane reloads = new Lane();
+    private final CallbackFailures failures = new CallbackFailures();
 
     public Callbacks(CommandRunner runner) {
         this.runner = runner;
     }
 
-    public void call(ServerSettings settings, Event event, MemberRole role) {
-        String configured = settings.callbacks.get(event.text());
-        if (configured == null || configured.isBlank()) {
+    public synchronized void call(ServerSettings settings, Event event, MemberRole role) {
+        Notice notice = new Notice(event, role == MemberRole.PROMOTED ? MemberRole.PRIMARY : role);
+        failures.happened(notice);
+        run(settings, notice);
+    }
+
+    /// Runs a failed callback again, with its present command. A callback that is running is left
+    /// alone, unless it has timed out. The lock keeps a newer event from being overtaken.
+    public synchronized void repeatFailed(ServerSettings settings) {
+        Notice failed = failures.toRepeat(event -> isSet(settings, event));
+        if (failed != null && ordinary.isIdleOrOverdue()) {
+            run(settings, failed);
+        }
+    }
+
+    /// Returns the failures that no later callback has made up for, except those of callbacks that
+    /// are no longer set.
+    public List<Problem> problems(ServerSettings settings) {
+        return failures.problems(
+                event -> isSet(settings, event),
+                "tamadactl reload CLUSTER " + Values.shellWord(settings.name.value()));
+    }
+
+    private static boolean isSet(ServerSettings settings, Event event) {
+        return !configured(settings, event).isBlank();
+    }
+
+    private static String configured(ServerSettings settings, Event event) {
+        return settings.callbacks.getOrDefault(event.text(), "");
+    }
+
+    private void run(ServerSettings settings, Notice notice) {
+        Event event = notice.event();
+        if (!isSet(settings, event)) {
             return;
         }
         List<String> argv;
         try {
-            argv = new ArrayList<>(ShellWords.split(configured));
+            argv = new ArrayList<>(ShellWords.split(configured(settings, event)));
         } catch (IllegalArgumentException e) {
-            LOG.log(
-                    System.Logger.Level.ERROR,
-                    "postgresql.callbacks.{0}: {1}",
-                    event.text(),
-                    Errors.text(e));
+            LOG.log(System.Logger.Level.ERROR, "{0}: {1}", event.setting(), Errors.text(e));
+            failures.failed(notice, NOT_STARTED);
             return;
         }
         argv.add(event.text());
-        argv.add(role == MemberRole.PROMOTED ? MemberRole.PRIMARY.text() : role.text());
+        argv.add(notice.role().text());
         argv.add(settings.scope);
         (event == Event.ON_RELOAD ? reloads : ordinary)
                 .put(
                         new Call(
-                                event,
-                                Command.of(argv).ofUser("postgresql.callbacks." + event.text()),
+                                notice,
+                                Command.of(argv).ofUser(event.setting()),
                                 settings.startTimeout));
     }
 
-    /// Returns the problems of the most recent callbacks, for operators. Exit codes are ignored,
-    /// because many scripts do not set them reliably. So are callbacks that are no longer
-    /// configured.
-    public List<Problem> problems(ServerSettings settings) {
-        return Stream.of(ordinary, reloads)
-                .flatMap(lane -> lane.problem.stream())
-                .filter(problem -> settings.callbacks.get(problem.event().text()) != null)
-                .map(failure ->
-                        ServerAlarms.CALLBACK_FAILED.problem(
-                                failure.text(), "check the script, and that its work was done"))
-                .toList();
-    }
-
-    private record Failure(Event event, String text) {}
-
     /// @param timeout the run time after which the callback is reported as a problem
-    private record Call(Event event, Command command, Duration timeout) {
+    private record Call(Notice notice, Command command, Duration timeout) {
         @Override
         public String toString() {
-            return "postgresql.callbacks." + event.text() + ": " + command.program();
+            return notice.event().setting() + ": " + command.program();
         }
     }
 
@@ -101,7 +120,16 @@ public final class Callbacks {
         private @Nullable Running running;
         private @Nullable Call waiting;
         private boolean busy;
-        private volatile Optional<Failure> problem = Optional.empty();
+
+        /// Whether the running callback was killed to make way for another.
+        private boolean superseded;
+
+        /// Whether the running callback has timed out.
+        private boolean overdue;
+
+        synchronized boolean isIdleOrOverdue() {
+            return !busy || (overdue && waiting == null);
+        }
 
         synchronized void put(Call call) {
             waiting = call;
@@ -110,8 +138,12 @@ public final class Callbacks {
                 busy = true;
                 // Start it before returning: the agent calls on_stop just before it exits.
                 Running first = next();
+                if (first == null) {
+                    return;
+                }
                 try {
-                    PlatformThreads.start("callback-" + call.event().text(), () -> runFrom(first));
+                    PlatformThreads.start(
+                            "callback-" + call.notice().event().text(), () -> runFrom(first));
                 } catch (OutOfMemoryError _) {
                     // The operating system refuses another thread, so the callback runs unobserved.
                     busy = false;
@@ -121,51 +153,64 @@ public final class Callbacks {
 
         private void killRunning() {
             if (running != null) {
+                superseded |= running.process().isAlive();
                 CommandRunner.killTree(running.process().toHandle());
             }
         }
 
-        private void runFrom(@Nullable Running first) {
-            for (Running each = first; each != null; each = next()) {
-                try {
-                    int code = awaitEnd(each);
-                    if (code != 0) {
-                        LOG.log(
-                                System.Logger.Level.WARNING,
-                                each.call() + " exited with code " + code);
+        private void runFrom(Running first) {
+            try {
+                Running each = first;
+                while (each != null) {
+                    if (!each.process().waitFor(each.call().timeout())) {
+                        timedOut(each.call());
                     }
-                } catch (InterruptedException e) {
-                    return;
+                    each = ended(each.call(), each.process().waitFor());
                 }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
             }
         }
 
-        private int awaitEnd(Running each) throws InterruptedException {
-            Duration timeout = each.call().timeout();
-            if (!each.process().waitFor(timeout)) {
-                report(each.call(), " is still running after " + timeout.toSeconds() + " seconds");
-            }
-            int code = each.process().waitFor();
-            problem = Optional.empty();
-            return code;
+        private synchronized void timedOut(Call call) {
+            overdue = true;
+            report(call, "is still running after " + call.timeout().toSeconds() + " seconds", "");
         }
 
-        private void report(Call call, String what) {
-            LOG.log(System.Logger.Level.WARNING, call + what);
-            problem = Optional.of(new Failure(call.event(), call + what));
+        /// A callback that was killed in time has neither failed nor succeeded.
+        ///
+        /// @return the next callback, which has been started
+        private synchronized @Nullable Running ended(Call call, int code) {
+            if (code == 0) {
+                failures.succeeded(call.notice());
+            } else if (!superseded) {
+                report(call, "exited with code " + code, "");
+            } else if (overdue) {
+                report(call, "timed out and was killed", "");
+            } else {
+                LOG.log(System.Logger.Level.INFO, call + " was killed by the next callback");
+            }
+            return next();
+        }
+
+        /// @param detail goes only to the log, because it may quote the command
+        private void report(Call call, String what, String detail) {
+            LOG.log(System.Logger.Level.WARNING, call + " " + what + detail);
+            failures.failed(call.notice(), what);
         }
 
         private synchronized @Nullable Running next() {
             running = null;
-            while (waiting != null) {
-                problem = Optional.empty();
-                Call call = waiting;
-                waiting = null;
+            superseded = false;
+            overdue = false;
+            Call call = waiting;
+            waiting = null;
+            if (call != null) {
                 try {
                     running = new Running(call, runner.start(call.command()));
                     return running;
                 } catch (IOException e) {
-                    report(call, " could not be started: " + Errors.text(e));
+                    report(call, NOT_STARTED, ": " + Errors.text(e));
                 }
             }
             busy = false;

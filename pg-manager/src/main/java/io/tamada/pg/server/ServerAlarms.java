@@ -16,7 +16,6 @@ public final class ServerAlarms {
             AlarmCode.warning("configuration_not_installed");
     public static final AlarmCode RESTART_WOULD_FAIL = AlarmCode.warning("restart_would_fail");
     public static final AlarmCode SETTING_REJECTED = AlarmCode.warning("setting_rejected");
-    public static final AlarmCode CALLBACK_FAILED = AlarmCode.warning("callback_failed");
 
     private ServerAlarms() {}
 }

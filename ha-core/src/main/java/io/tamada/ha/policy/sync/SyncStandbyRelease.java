@@ -1,5 +1,6 @@
 package io.tamada.ha.policy.sync;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SyncState;
@@ -31,11 +32,16 @@ public final class SyncStandbyRelease {
                 && !d.hasLasted(since, KEEP_DATA_MAX)
                 && view.members().values().stream()
                         // One that is stopped without an alarm is being started or rewound.
-                        .filter(other -> other.isRunning() || other.alarms().isEmpty())
+                        .filter(other -> other.isRunning() || !hasServerAlarm(other))
                         .filter(other -> !other.tags().noSync())
                         .map(MemberStatus::name)
                         .filter(other -> !other.equals(d.me()) && !sync.isLeader(other))
                         .anyMatch(other -> sync.quorum() > 0 || !sync.lists(other));
+    }
+
+    /// A failed callback does not keep a server from starting.
+    private static boolean hasServerAlarm(MemberStatus member) {
+        return member.alarms().stream().anyMatch(alarm -> !alarm.is(AlarmCode.CALLBACK_FAILED));
     }
 
     /// Like [#request], for a standby whose data is about to be replaced.

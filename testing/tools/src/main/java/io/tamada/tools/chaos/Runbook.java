@@ -41,6 +41,10 @@ record Runbook(Round round) {
                     when(
                             named.contains("tamadactl reinit"),
                             () -> operator.run("reinit", member, "--force"));
+            case "callback_failed" ->
+                    when(
+                            named.contains("tamadactl reload"),
+                            () -> operator.run("reload", member, "--force"));
             case "no_leader" -> when(named.contains("tamadactl failover"), this::failOver);
             case "foreign_timeline" ->
                     when(
