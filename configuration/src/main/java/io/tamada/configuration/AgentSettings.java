@@ -130,10 +130,13 @@ final class AgentSettings {
                 local(
                                 "journal.dir",
                                 OPTIONAL_TEXT,
-                                "Existing directory for the decision journal NAME.journal (one JSON object per line). Default: `log.dir`. If neither is set, no file is written.")
+                                "Existing directory for the decision journal NAME.journal (one JSON object per line). Default: `log.dir`. If neither is set, or the directory is inside `postgresql.data_dir`, the journal is DATA_DIR.journal beside the data directory.")
                         .with(Effect.RESTART)
                         .env("JOURNAL_DIR"),
-                local("journal.mode", number(0, 511), "Permissions of journal files, in octal.")
+                local(
+                                "journal.mode",
+                                number(0, 511),
+                                "Permissions of journal files, in octal. Default: 0600 for DATA_DIR.journal or with `journal.observations`; otherwise the umask applies.")
                         .with(Effect.RESTART)
                         .env("JOURNAL_MODE"),
                 local(AgentKeys.JOURNAL_FILE_NUM).with(Effect.RESTART).env("JOURNAL_FILE_NUM"),

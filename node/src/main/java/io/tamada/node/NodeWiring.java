@@ -6,7 +6,6 @@ import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.dcs.Json;
 import io.tamada.ha.HaAgent;
-import io.tamada.ha.JournalSink;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
@@ -108,6 +107,8 @@ final class NodeWiring {
         settings.problems().forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem));
         PostgresSettings postgresSettings = live.postgres(settings);
         RestSettings restSettings = RestSettings.of(local.document().section("restapi"));
+        // It reads the earlier entries while the other components start.
+        JournalFile journal = added(parts, journal(first.dataDir()));
 
         SwappablePeers peers = added(ofAgent, new SwappablePeers(peers(local)));
         LocalServer server = new LocalServer(() -> manager(live, live.cluster(settings)));
@@ -140,7 +141,6 @@ final class NodeWiring {
         Citus citus = citus(live, settings, postgres, postgresSettings, peers);
         Fencing fencing = Fencing.start(local, postgresSettings, time);
         Watchdog watchdog = added(ofAgent, fencing.asOne());
-        JournalFile journal = journal();
         PoolerSettings pooling = PoolerSettings.of(local.document().section("pgbouncer"));
         Poolers poolers =
                 pooling == null
@@ -165,7 +165,7 @@ final class NodeWiring {
                         .watchdog(watchdog)
                         .problems(() -> problems(live.local(), poolers))
                         .time(time)
-                        .journal(journal == null ? JournalSink.NONE : journal)
+                        .journal(journal)
                         .config(dynamic)
                         .software("tamada " + ProductVersion.OWN)
                         .build();
@@ -186,9 +186,7 @@ final class NodeWiring {
                     }
                     store.reload(next.document().section(next.storeSection()));
                     host.configure(next);
-                    if (journal != null) {
-                        journal.redact(new Redactor(next.secrets()));
-                    }
+                    journal.redact(new Redactor(next.secrets()));
                     fencing.reload(next);
                     server.readFilesAgain();
                 };
@@ -242,13 +240,10 @@ final class NodeWiring {
                 : "psql";
     }
 
-    /// Returns the journal file, or null if none is configured.
-    private @Nullable JournalFile journal() {
-        JournalSettings settings = JournalSettings.of(local.document(), local.name().value());
-        Path path = settings.file();
-        return path == null
-                ? null
-                : added(parts, JournalFile.start(path, settings, new Redactor(local.secrets())));
+    private JournalFile journal(Path dataDir) {
+        return JournalFile.start(
+                JournalSettings.of(local.document(), local.name().value(), dataDir),
+                new Redactor(local.secrets()));
     }
 
     /// Creates the client for the REST APIs of the members.

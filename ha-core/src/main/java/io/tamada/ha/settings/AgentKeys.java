@@ -92,7 +92,7 @@ public final class AgentKeys {
                     25_000_000,
                     10_000,
                     Long.MAX_VALUE,
-                    "Size at which the journal file is rotated.");
+                    "Size at which the journal file is rotated. For DATA_DIR.journal the default is 2000000.");
 
     public static final Flag JOURNAL_OBSERVATIONS =
             new Flag(

@@ -8,6 +8,7 @@ import io.tamada.ha.JournalSink;
 import io.tamada.ha.RecordedDecision;
 import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,12 +18,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the journal to a file, one JSON object per line. A separate thread writes, so a slow disk
-/// never delays a decision. Entries are dropped while the file cannot be written, for example on a
-/// full disk. The failure is logged once, and the number of dropped entries is logged on recovery.
+/// Writes the journal to a file, one JSON object per line. Only a separate thread touches the disk,
+/// so a slow one never delays a decision. Entries are dropped while the file cannot be written, for
+/// example on a full disk. The failure is logged once, and the number of dropped entries is logged
+/// on recovery; both are warnings only if the user has chosen the directory.
 ///
 /// At startup, the entries of earlier runs are read and the file is continued.
 public final class JournalFile implements JournalSink, AutoCloseable {
@@ -30,6 +34,12 @@ public final class JournalFile implements JournalSink, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(JournalFile.class.getName());
     private static final int QUEUE = 1000;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    /// A restarted agent has little time to renew its lease.
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
+
+    /// The number of entries that the engine keeps.
+    private static final int EARLIER_MAX = 1000;
 
     /// The entries to write. An empty value signals that the journal is closing: polling for that
     /// would cost an idle agent more CPU than its decisions do.
@@ -39,23 +49,30 @@ public final class JournalFile implements JournalSink, AutoCloseable {
     private final ObservationCodec codec = ObservationCodec.writing();
     private final Path path;
     private final JournalSettings settings;
+    private final Level trouble;
     private final Thread writer;
+
+    /// Opens when the disk has delivered the earlier lines. Parsing them cannot block.
+    private final CountDownLatch read = new CountDownLatch(1);
+
+    private final BlockingQueue<List<JournalEntry>> earlier = new ArrayBlockingQueue<>(1);
     private volatile Redactor redactor;
     private volatile boolean closed;
     private @Nullable RotatingFile file;
     private boolean failing;
 
-    private JournalFile(Path path, JournalSettings settings, Redactor redactor) {
-        this.path = path;
+    private JournalFile(JournalSettings settings, Redactor redactor) {
+        this.path = settings.file();
         this.settings = settings;
+        this.trouble = settings.chosen() ? Level.WARNING : Level.DEBUG;
         this.redactor = redactor;
         this.writer = PlatformThreads.factory("journal-writer").newThread(this::writeAll);
     }
 
     /// Starts the writer. The file is created with the first entry. Never fails: file errors are
     /// logged.
-    public static JournalFile start(Path path, JournalSettings settings, Redactor redactor) {
-        JournalFile journal = new JournalFile(path, settings, redactor);
+    public static JournalFile start(JournalSettings settings, Redactor redactor) {
+        JournalFile journal = new JournalFile(settings, redactor);
         journal.writer.start();
         return journal;
     }
@@ -72,32 +89,53 @@ public final class JournalFile implements JournalSink, AutoCloseable {
         }
     }
 
-    /// Returns entries of earlier runs from the current file and, if it has too few, from the
-    /// previous file.
+    /// Returns the entries of earlier runs; none if the disk does not deliver them in time. Only
+    /// one call is allowed, so that they are not retained here.
     @Override
     public List<JournalEntry> earlier(int most) {
-        List<JournalEntry> result = new ArrayList<>(JournalLines.newest(path, most));
-        if (result.size() < most) {
-            Path before = path.resolveSibling(path.getFileName() + ".1");
-            result.addAll(0, JournalLines.newest(before, most - result.size()));
+        try {
+            if (read.await(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                List<JournalEntry> all = earlier.take();
+                return all.subList(Math.max(0, all.size() - most), all.size());
+            }
+            LOG.log(trouble, "Timed out reading the journal {0}", path);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
-        return List.copyOf(result);
+        return List.of();
     }
 
     // ---- writer thread
 
+    private void readEarlier() {
+        List<JournalEntry> entries = List.of();
+        try {
+            List<String> lines = JournalLines.newest(path, EARLIER_MAX);
+            read.countDown();
+            entries = JournalLines.entries(lines);
+        } catch (RuntimeException e) {
+            LOG.log(trouble, "Failed to read the journal " + path, e);
+        } finally {
+            earlier.add(entries);
+            read.countDown();
+        }
+    }
+
     private void writeAll() {
+        readEarlier();
         while (!closed || !queue.isEmpty()) {
             try {
                 queue.take().ifPresent(this::write);
+                // An open file would keep its volume from being unmounted.
+                if (queue.isEmpty()) {
+                    closeForReopen();
+                }
             } catch (InterruptedException e) {
                 // Closing: queued entries are still written.
                 closed = true;
             }
         }
-        if (file != null) {
-            file.close();
-        }
+        closeForReopen();
     }
 
     private void write(RecordedDecision decision) {
@@ -109,16 +147,12 @@ public final class JournalFile implements JournalSink, AutoCloseable {
             closeForReopen();
             if (!failing) {
                 failing = true;
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "Failed to write the journal to {0}: {1}",
-                        path,
-                        e.toString());
+                LOG.log(trouble, "Failed to write the journal to {0}: {1}", path, e.toString());
             }
         } catch (RuntimeException e) {
             // One bad entry must not stop the journal.
             dropped.incrementAndGet();
-            LOG.log(System.Logger.Level.WARNING, "Failed to write a journal entry", e);
+            LOG.log(Level.WARNING, "Failed to write a journal entry", e);
         }
     }
 
@@ -148,11 +182,7 @@ public final class JournalFile implements JournalSink, AutoCloseable {
         failing = false;
         long lost = dropped.getAndSet(0);
         if (lost > 0) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "{0} journal entries were not written to {1}",
-                    lost,
-                    path);
+            LOG.log(trouble, "{0} journal entries were not written to {1}", lost, path);
         }
     }
 

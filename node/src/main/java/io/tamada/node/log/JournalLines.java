@@ -6,12 +6,10 @@ import io.tamada.ha.JournalEntry;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,22 +23,35 @@ final class JournalLines {
 
     private JournalLines() {}
 
-    /// Returns the newest entries, oldest first; empty if the file does not exist.
-    static List<JournalEntry> newest(Path file, int most) {
-        List<String> lines;
-        try {
-            lines = Files.exists(file) ? tail(file).lines().toList() : List.of();
-        } catch (IOException e) {
-            return List.of();
+    /// Returns the newest lines, oldest first: those of the file and, if it has too few, those of
+    /// the file before it. A file that cannot be read has none.
+    static List<String> newest(Path file, int most) {
+        List<String> lines = new ArrayList<>(lines(file));
+        if (lines.size() < most) {
+            lines.addAll(0, lines(file.resolveSibling(file.getFileName() + ".1")));
         }
-        Deque<JournalEntry> result = new ArrayDeque<>();
-        for (String line : lines.reversed()) {
-            JournalEntry entry = result.size() < most ? entry(line) : null;
+        return List.copyOf(lines.subList(Math.max(0, lines.size() - most), lines.size()));
+    }
+
+    /// Parses the lines. A run that could not read the file has numbered its entries from 1, so
+    /// these get later numbers.
+    static List<JournalEntry> entries(List<String> lines) {
+        List<JournalEntry> result = new ArrayList<>();
+        for (String line : lines) {
+            JournalEntry entry = entry(line, result.isEmpty() ? 0 : result.getLast().sequence());
             if (entry != null) {
-                result.addFirst(entry);
+                result.add(entry);
             }
         }
         return List.copyOf(result);
+    }
+
+    private static List<String> lines(Path file) {
+        try {
+            return tail(file).lines().toList();
+        } catch (IOException _) {
+            return List.of();
+        }
     }
 
     private static String tail(Path file) throws IOException {
@@ -64,21 +75,21 @@ final class JournalLines {
         }
     }
 
-    private static @Nullable JournalEntry entry(String line) {
+    private static @Nullable JournalEntry entry(String line, long previous) {
         try {
-            return Json.parse(line) instanceof Map<?, ?> map ? entry(map) : null;
+            return Json.parse(line) instanceof Map<?, ?> map ? entry(map, previous) : null;
         } catch (JsonException | DateTimeException e) {
             return null;
         }
     }
 
-    private static JournalEntry entry(Map<?, ?> map) {
+    private static JournalEntry entry(Map<?, ?> map, long previous) {
         List<String> because =
                 map.get("because") instanceof List<?> list
                         ? list.stream().map(String::valueOf).toList()
                         : List.of();
         return new JournalEntry(
-                map.get("sequence") instanceof Number n ? n.longValue() : 0,
+                Math.max(previous + 1, map.get("sequence") instanceof Number n ? n.longValue() : 0),
                 Instant.parse(text(map, "at")),
                 text(map, "seen"),
                 text(map, "rule"),

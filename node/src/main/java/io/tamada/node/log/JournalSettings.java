@@ -9,40 +9,65 @@ import org.jspecify.annotations.Nullable;
 
 /// The parsed `journal` section.
 ///
-/// @param file the journal file, or null for none
+/// The journal is `NAME.journal` in `journal.dir` or `log.dir`, and otherwise `DATA_DIR.journal`:
+/// the data directory is the one path that every member has, and shares with no other. It is never
+/// inside that directory, which is copied to other members and must be empty for a clone.
+///
+/// @param chosen whether the user has named the directory, and so expects a file there
 /// @param mode the file permissions; -1 to use the umask
 /// @param fileNum the number of rotated files to keep
 /// @param observations whether to also write the input of each decision
 public record JournalSettings(
-        @Nullable Path file, int mode, int fileNum, long fileSizeBytes, boolean observations) {
+        Path file,
+        boolean chosen,
+        int mode,
+        int fileNum,
+        long fileSizeBytes,
+        boolean observations) {
+
+    private static final int OWNER_ONLY = 0600;
+
+    /// The default file size on the database's volume. It holds more entries than are read back.
+    private static final long BESIDE_DATA_BYTES = 2_000_000;
 
     /// Parses the settings. Invalid values are treated as unset, because validation has already
     /// reported them.
     ///
     /// @param document the whole configuration of the agent
     /// @param member the member name, which is used in the file name
-    public static JournalSettings of(ConfigDocument document, String member) {
+    /// @param dataDir the absolute path of the data directory
+    public static JournalSettings of(ConfigDocument document, String member, Path dataDir) {
         ConfigDocument journal = document.section("journal");
-        String directory = text(journal);
+        Path named = namedFile(document, member, dataDir);
+        boolean chosen = named != null;
+        Key.Amount files = AgentKeys.JOURNAL_FILE_NUM;
+        Key.Amount size = AgentKeys.JOURNAL_FILE_SIZE;
+        Key.Flag flag = AgentKeys.JOURNAL_OBSERVATIONS;
+        boolean observations = Values.bool(journal.at(flag.leaf())).orElse(flag.defaultValue());
+        long mode = Values.integer(journal.at("mode")).orElse(-1);
+        // Observations contain the dynamic configuration.
+        int defaultMode = chosen && !observations ? -1 : OWNER_ONLY;
+        long fileNum = Values.integer(journal.at(files.leaf())).orElse(files.defaultValue());
+        long defaultSize = chosen ? size.defaultValue() : BESIDE_DATA_BYTES;
+        return new JournalSettings(
+                named != null ? named : dataDir.resolveSibling(dataDir.getFileName() + ".journal"),
+                chosen,
+                mode < 0 || mode > 511 ? defaultMode : (int) mode,
+                (int) (files.allows(fileNum) ? fileNum : files.defaultValue()),
+                Math.max(size.min(), Values.bytes(journal.at(size.leaf())).orElse(defaultSize)),
+                observations);
+    }
+
+    /// Returns null if the configuration names no directory outside the data directory.
+    private static @Nullable Path namedFile(ConfigDocument document, String member, Path dataDir) {
+        String directory = text(document.section("journal"));
         if (directory.isBlank()) {
             directory = text(document.section("log"));
         }
-        Key.Amount files = AgentKeys.JOURNAL_FILE_NUM;
-        Key.Amount size = AgentKeys.JOURNAL_FILE_SIZE;
-        Key.Flag observations = AgentKeys.JOURNAL_OBSERVATIONS;
-        long mode = Values.integer(journal.at("mode")).orElse(-1);
-        long fileNum = Values.integer(journal.at(files.leaf())).orElse(files.defaultValue());
-        return new JournalSettings(
-                directory.isBlank()
-                        ? null
-                        : Path.of(
-                                directory, member.replaceAll("[^A-Za-z0-9_.-]", "_") + ".journal"),
-                mode < 0 || mode > 511 ? -1 : (int) mode,
-                (int) (files.allows(fileNum) ? fileNum : files.defaultValue()),
-                Math.max(
-                        size.min(),
-                        Values.bytes(journal.at(size.leaf())).orElse(size.defaultValue())),
-                Values.bool(journal.at(observations.leaf())).orElse(observations.defaultValue()));
+        Path file = Path.of(directory, member.replaceAll("[^A-Za-z0-9_.-]", "_") + ".journal");
+        return directory.isBlank() || file.toAbsolutePath().normalize().startsWith(dataDir)
+                ? null
+                : file;
     }
 
     private static String text(ConfigDocument section) {

@@ -4,11 +4,13 @@ import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +40,30 @@ public final class RotatingFile implements LogSink {
     }
 
     private OutputStream open() throws IOException {
+        if (mode >= 0) {
+            create();
+        }
         OutputStream opened =
                 Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        bytes = Files.size(file);
-        if (mode >= 0) {
-            Files.setPosixFilePermissions(file, permissions(mode));
+        try {
+            bytes = Files.size(file);
+            if (mode >= 0) {
+                Files.setPosixFilePermissions(file, permissions(mode));
+            }
+        } catch (IOException e) {
+            opened.close();
+            throw e;
         }
         return opened;
+    }
+
+    /// A new file has its mode from the start, because whoever opens it can read all that follows.
+    private void create() throws IOException {
+        try {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(permissions(mode)));
+        } catch (FileAlreadyExistsException _) {
+            // It is continued.
+        }
     }
 
     static Set<PosixFilePermission> permissions(int mode) {

@@ -22,16 +22,20 @@ import io.tamada.testkit.Eventually;
 import io.tamada.testkit.InMemoryStore;
 import io.tamada.testkit.JournalReplay;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,7 +48,15 @@ class JournalFileTest {
     private JournalSettings settings(Map<String, Object> more) {
         Map<String, Object> journal = new HashMap<>(more);
         journal.put("dir", directory.resolve("logs").toString());
-        return JournalSettings.of(ConfigDocument.of(Map.of("journal", journal)), "node/1");
+        return JournalSettings.of(ConfigDocument.of(Map.of("journal", journal)), "node/1", data());
+    }
+
+    private Path data() {
+        return directory.resolve("data");
+    }
+
+    private JournalSettings configured(Map<String, Object> document) {
+        return JournalSettings.of(ConfigDocument.of(document), "a", data());
     }
 
     private Path file() {
@@ -52,8 +64,7 @@ class JournalFileTest {
     }
 
     private static JournalFile start(JournalSettings settings) {
-        Path file = Objects.requireNonNull(settings.file());
-        return JournalFile.start(file, settings, new Redactor(Set.of(PASSWORD)));
+        return JournalFile.start(settings, new Redactor(Set.of(PASSWORD)));
     }
 
     private static RecordedDecision decision(long sequence, String because) {
@@ -124,7 +135,6 @@ class JournalFileTest {
         Files.writeString(file(), Files.readString(file()) + "{\"sequence\":3,\"at\":\"19");
         try (JournalFile journal = start(settings(Map.of()))) {
             assertThat(sequences(journal.earlier(1000))).containsExactly(1L, 2L);
-            assertThat(journal.earlier(1).getFirst().sequence()).isEqualTo(2);
             journal.note(decision(3, "third"));
             awaitWritten(3);
         }
@@ -185,11 +195,93 @@ class JournalFileTest {
     }
 
     @Test
-    void without_a_section_it_lies_beside_the_log_and_without_that_nowhere() {
-        JournalSettings beside =
-                JournalSettings.of(
-                        ConfigDocument.of(Map.of("log", Map.of("dir", "/var/log/tamada"))), "a");
-        assertThat(beside.file()).isEqualTo(Path.of("/var/log/tamada/a.journal"));
-        assertThat(JournalSettings.of(ConfigDocument.of(Map.of()), "a").file()).isNull();
+    void without_a_section_it_lies_beside_the_log_and_without_that_beside_the_data() {
+        assertThat(configured(Map.of("log", Map.of("dir", "/var/log/tamada"))).file())
+                .isEqualTo(Path.of("/var/log/tamada/a.journal"));
+        JournalSettings plain = configured(Map.of());
+        assertThat(plain.file()).isEqualTo(directory.resolve("data.journal"));
+        assertThat(plain.fileSizeBytes() * (plain.fileNum() + 1)).isEqualTo(10_000_000);
+    }
+
+    @Test
+    void it_is_never_inside_the_data_directory() {
+        for (String section : List.of("log", "journal")) {
+            Map<String, Object> inside = Map.of("dir", data().resolve("log").toString());
+            assertThat(configured(Map.of(section, inside)).file())
+                    .isEqualTo(directory.resolve("data.journal"));
+        }
+    }
+
+    @Test
+    void only_its_owner_reads_it_beside_the_data_or_with_observations() {
+        JournalSettings plain = configured(Map.of());
+        try (JournalFile journal = start(plain)) {
+            journal.note(decision(1, "first"));
+            Eventually.await("the entry is written", () -> Files.size(plain.file()) > 0);
+        }
+        assertThat(plain.file())
+                .satisfies(file ->
+                        assertThat(Files.getPosixFilePermissions(file))
+                                .isEqualTo(PosixFilePermissions.fromString("rw-------")));
+        assertThat(settings(Map.of("observations", true)).mode()).isEqualTo(0600);
+        assertThat(settings(Map.of()).mode()).isEqualTo(-1);
+        assertThat(settings(Map.of("observations", true, "mode", 0640)).mode()).isEqualTo(0640);
+    }
+
+    /// Opening a pipe that has no other end blocks, as on a frozen disk.
+    @Test
+    void a_frozen_disk_blocks_neither_the_start_nor_a_decision_nor_the_end() throws Exception {
+        Path pipe = directory.resolve("data.journal");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        try (JournalFile journal = start(configured(Map.of()))) {
+            assertThat(journal.earlier(1000)).isEmpty();
+            RecordedDecision decision = decision(1, "dropped");
+            for (int i = 0; i < 2000; i++) {
+                journal.note(decision);
+            }
+        }
+        // This lets the writer end, and leaves it no directory to write to.
+        Path thawed = Files.move(pipe, directory.resolve("thawed"));
+        Files.createSymbolicLink(pipe, directory.resolve("none/journal"));
+        new RandomAccessFile(thawed.toFile(), "rw").close();
+    }
+
+    @Test
+    void a_failure_is_a_warning_only_in_a_directory_that_the_user_has_chosen() throws IOException {
+        Files.createDirectory(directory.resolve("data.journal"));
+        assertThat(levelOfFailure(configured(Map.of()))).isEqualTo(Level.FINE);
+        assertThat(levelOfFailure(settings(Map.of()))).isEqualTo(Level.WARNING);
+    }
+
+    private static Level levelOfFailure(JournalSettings settings) {
+        Logger logger = Logger.getLogger(JournalFile.class.getName());
+        List<Level> levels = new CopyOnWriteArrayList<>();
+        logger.setLevel(Level.ALL);
+        logger.setFilter(each -> {
+            if (each.getParameters() != null && settings.file().equals(each.getParameters()[0])) {
+                levels.add(each.getLevel());
+            }
+            return false;
+        });
+        try (JournalFile journal = start(settings)) {
+            journal.note(decision(1, "lost"));
+            Eventually.await("the failure is logged", () -> !levels.isEmpty());
+            return levels.getFirst();
+        } finally {
+            logger.setFilter(null);
+            logger.setLevel(null);
+        }
+    }
+
+    @Test
+    void the_entries_of_a_run_that_could_not_read_the_file_still_come_last() throws IOException {
+        Files.createDirectory(directory.resolve("logs"));
+        try (JournalFile journal = start(settings(Map.of()))) {
+            List.of(70, 71, 1, 2).forEach(sequence -> journal.note(decision(sequence, "any")));
+            awaitWritten(2);
+        }
+        try (JournalFile journal = start(settings(Map.of()))) {
+            assertThat(sequences(journal.earlier(1000))).containsExactly(70L, 71L, 72L, 73L);
+        }
     }
 }
