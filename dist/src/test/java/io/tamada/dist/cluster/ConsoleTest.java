@@ -236,6 +236,43 @@ class ConsoleTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    void aShutdownIsNoFailoverWithOrWithoutTheFormerLeadersJournal() throws IOException {
+        Member former = cluster.awaitPrimary();
+        former.stop();
+        try {
+            cluster.awaitPrimaryAmong(cluster.membersExcept(former));
+            awaitChange(host, "Handover", former + " was shut down.");
+        } finally {
+            former.start();
+        }
+        cluster.awaitHealthy();
+        awaitChange(host, "Handover", former + ": shutting down");
+    }
+
+    @Test
+    @Tag("full")
+    void aLeaderThatIsStoppedAndLeadsAgainHasNotFailedOver() throws IOException {
+        Cluster single = CLUSTERS.in(folder.resolve("single")).members(1).start();
+        Member member = single.awaitPrimary();
+        member.stop();
+        member.start();
+        awaitChange(single.awaitPrimary(), "Restart", member + " was shut down, and resumed");
+    }
+
+    private void awaitChange(Member server, String kind, String reason) throws IOException {
+        browser.open(server.rest().uri("/console/"));
+        Eventually.await(
+                "the label",
+                PATIENCE,
+                () -> {
+                    assertThat(text("#history li")).contains(reason);
+                    return true;
+                });
+        assertThat(text("#history li .kind")).isEqualTo(kind);
+    }
+
     /// Neither the survivors' pages nor the lost host's own page stay green.
     @Test
     @Tag("full")

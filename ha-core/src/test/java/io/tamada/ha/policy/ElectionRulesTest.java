@@ -15,6 +15,7 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.recovery.RewindState;
@@ -22,6 +23,7 @@ import io.tamada.ha.policy.standby.StandbyState;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Nobody leads.
@@ -34,6 +36,27 @@ class ElectionRulesTest {
 
     private static Given raceAt(long position) {
         return race().postgres(standby(1, position, Upstream.none(), null));
+    }
+
+    // ---- what the winner notes
+
+    @Test
+    void a_leader_that_has_shut_down_is_not_called_unreachable() {
+        assertThat(reasonsAfter(PostgresState.STOPPED))
+                .startsWith("b was the leader and has shut down")
+                .noneMatch(line -> line.contains("unreachable"));
+        assertThat(reasonsAfter(PostgresState.CRASHED))
+                .anyMatch(line -> line.startsWith("b is unreachable"))
+                .noneMatch(line -> line.contains("shut down"));
+    }
+
+    private static List<String> reasonsAfter(PostgresState ofLeader) {
+        return given().nobodyLeads()
+                .member("b", m -> m.state(ofLeader))
+                .peer("c", standbyAt(1000))
+                .turn()
+                .decided(Rule.WIN_RACE)
+                .because();
     }
 
     // ---- a running primary

@@ -11,7 +11,8 @@ const STEADY = /^(leads|follows)/;
 
 // Rules by which a leader steps down, with the label shown for each.
 const STEP_DOWN_LABELS = {
-  hand_over: "Switchover", leave_stops: "Handover", leave_releases: "Handover", release_crashed: "Failover", release_cannot_start: "Failover",
+  hand_over: "Switchover", leave_hands_over: "Handover", leave_stops: "Handover", leave_releases: "Handover",
+  release_crashed: "Failover", release_cannot_start: "Failover",
   hung: "Failover", start_too_slow: "Failover", stop_before_edge: "Failover", fence_at_edge: "Failover", demote_without_watchdog: "Failover",
   release_without_data: "Failover", release_broken_data: "Failover", release_down_in_pause: "Failover", cannot_promote: "Failover",
 };
@@ -22,26 +23,41 @@ const FRESH = 5000;
 
 const keyOf = change => `${change.timeline} ${change.at}`;
 
+// Where a member's part in a change begins. The winner may already lead when it records the time of the change.
+const lastAsLeader = entries => entries.findLastIndex(e => /^leads/.test(e.rule));
+const lastBeforePromotion = entries => Math.max(entries.findLastIndex(e => /^follows/.test(e.rule)),
+  lastAsLeader(entries.slice(0, entries.findLastIndex(e => e.rule === "promote") + 1)));
+
 // Returns a member's decisions from its last steady state up to `until`. Members in `unreachable` are not queried again.
-async function stepsOf(name, steady, until, unreachable) {
-  const entries = unreachable.has(name) ? null : await orNull(askMember(name, `journal?limit=40&until=${encodeURIComponent(until)}`));
+async function stepsOf(name, lastSteady, until, unreachable) {
+  const entries = unreachable.has(name) ? null : await orNull(askMember(name, `journal?limit=200&until=${encodeURIComponent(until)}`));
   if (entries === null) {
     unreachable.add(name);
     return [];
   }
-  return entries.slice(Math.max(0, entries.findLastIndex(e => steady.test(e.rule)))).map(entry => ({ ...entry, name }));
+  return entries.slice(Math.max(0, lastSteady(entries))).map(entry => ({ ...entry, name }));
 }
 
 async function storyOf({ before, at, leader: after }, unreachable) {
-  const won = await stepsOf(after, /^follows/, at, unreachable);
-  const former = before ?? won.map(e => /^(?!nobody leads)(\S+) (?:leads|is the leader)/.exec(e.seen)?.[1]).find(name => name && name !== after);
+  const won = await stepsOf(after, lastBeforePromotion, at, unreachable);
+  const other = won.map(e => /^(?!nobody leads)(\S+) (?:leads|is the leader)/.exec(e.seen)?.[1]).find(name => name && name !== after);
+  const former = before ?? other ?? (beginsAsLeader(won) ? after : undefined);
   // Allow for clock skew between the members.
   const soonAfter = new Date(Date.parse(at) + 1000).toISOString();
-  const lost = former && former !== after ? await stepsOf(former, /^leads/, soonAfter, unreachable) : [];
-  // Ignore much older entries: the former leader may have been restarted since then.
-  const near = lost.filter(e => Date.parse(at) - Date.parse(e.at) < 120_000);
+  const lost = former && former !== after ? await stepsOf(former, lastAsLeader, soonAfter, unreachable) : [];
+  // Without the end of its term, the former leader's much older entries are about something else.
+  const near = beginsAsLeader(lost) ? lost : lost.filter(e => Date.parse(at) - Date.parse(e.at) < 120_000);
   const steps = [...won, ...near].filter(e => !STEADY.test(e.rule)).sort((a, b) => a.at < b.at ? -1 : 1);
-  return { former, steps, ...cause(former, after, won, near) };
+  return { former, steps, ...(former === after ? resumed(after, won) : cause(former, after, won, near)) };
+}
+
+const beginsAsLeader = steps => /^leads/.test(steps[0]?.rule);
+
+// A leader that succeeds itself, as after a stop of the whole cluster, has not failed over.
+function resumed(name, steps) {
+  const gave = steps.find(e => e.rule in STEP_DOWN_LABELS);
+  if (STEP_DOWN_LABELS[gave?.rule] === "Handover") return { kind: "Restart", why: `${name} was shut down, and resumed as the leader.` };
+  return { kind: "Change", why: gave ? `${name}: ${gave.decision}. It resumed as the leader.` : `${name} resumed as the leader.` };
 }
 
 function cause(former, after, won, lost) {
@@ -53,6 +69,9 @@ function cause(former, after, won, lost) {
   }
   if (gave) return { kind: STEP_DOWN_LABELS[gave.rule], why: `${former}: ${gave.decision}` };
   if (won.some(e => e.rule === "clear_won_request")) return { kind: "Failover", why: `Manual failover to ${after}.` };
+  if (!lost.length && race?.because.includes(`${former} was the leader and has shut down`)) {
+    return { kind: "Handover", why: `${former} was shut down.` };
+  }
   const reason = race?.because.find(line => line.startsWith(`${former} `));
   if (reason) return { kind: "Failover", why: `${reason}. ${after} had all known WAL.` };
   return { kind: won.length ? "Failover" : "Change", why: won.length ? `The lease of ${former ?? "the leader"} expired.` : "" };

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Since when and why a member is the leader, or why there is none.
 ///
-/// Records are selected by rule ID, never by text, which differs between versions.
+/// Records are selected by rule ID, because texts differ between versions. The one exception is the
+/// note of an election's winner that the former leader has shut down.
 ///
 /// @param since when the member became the leader; null if that is unknown or there is no leader
 /// @param reason a short phrase; empty if there is no leader and the journals show no cause
@@ -27,6 +28,8 @@ public record JournalSummary(
 
     /// The tolerance for comparing the timestamps of different hosts.
     private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
+
+    private static final String SHUT_DOWN = " was the leader and has shut down";
 
     private static final Set<Rule> LEADING =
             Set.of(
@@ -191,7 +194,7 @@ public record JournalSummary(
                 .anyMatch(r -> r.is(Rule.CLEAR_WON_REQUEST))) {
             reason = "requested switchover or failover";
         } else if (previous.isEmpty()) {
-            reason = "elected; the journal of the previous leader is not available";
+            reason = withoutPreviousJournal(first);
         } else if (!previous.getFirst().member().equals(start.member())) {
             reason =
                     "failover after the leader lease of %s expired"
@@ -202,6 +205,14 @@ public record JournalSummary(
             reason = "resumed as the leader after a restart";
         }
         return new JournalSummary(start.at(), reason, List.copyOf(decisions));
+    }
+
+    private static String withoutPreviousJournal(JournalRecord election) {
+        return election.because().stream()
+                .filter(line -> line.endsWith(SHUT_DOWN))
+                .map(line -> line.replace(SHUT_DOWN, " was shut down"))
+                .findFirst()
+                .orElse("elected; the journal of the previous leader is not available");
     }
 
     /// The records of the most recent leader, starting with its last decision as the leader.

@@ -113,6 +113,17 @@ class JournalSummaryTest {
     }
 
     @Test
+    void aShutdownIsKnownWithoutTheJournalOfThePreviousLeader() {
+        records.removeIf(record -> record.member().equals("pg0"));
+        List<String> because = List.of("pg0 was the leader and has shut down");
+        records.add(
+                new JournalRecord(
+                        START.plusSeconds(100), "pg1", 9, "", "win_race", "", because, "", 1));
+        add(101, "pg1", Rule.PROMOTE, Rule.LEADS);
+        assertThat(summary("pg1").reason()).isEqualTo("pg0 was shut down");
+    }
+
+    @Test
     void aLeaderMayBePromotedAgainAfterACrash() {
         electPg1();
         add(200, "pg1", Rule.START_TO_PROMOTE);

@@ -9,8 +9,10 @@ import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Upstream;
@@ -240,9 +242,16 @@ record LeaderRace(
         if (!d.raceLasts(REVOKE_LIMIT) && peers.stream().anyMatch(this::positionMayGrow)) {
             return d.holdFor(VERY_SOON, Rule.POSITIONS_NOT_FINAL);
         }
-        notCompared(peers);
+        MemberName shutDown = shutDown(formerLeader);
+        if (shutDown != null) {
+            // `why` and the console read this while the former leader's journal is not available.
+            d.because(shutDown + " was the leader and has shut down");
+        }
+        notCompared(peers, shutDown);
         Ballot ballot = ballot(peers);
-        peers.forEach(peer -> d.because(ballot.standing(peer.name(), d.me())));
+        peers.stream()
+                .filter(peer -> !peer.name().equals(shutDown))
+                .forEach(peer -> d.because(ballot.standing(peer.name(), d.me())));
         String reason = ballot.against(d.me());
         if (reason != null) {
             return notBest(reason);
@@ -312,11 +321,25 @@ record LeaderRace(
                 .toList();
     }
 
-    /// Records the members that are not compared.
-    private void notCompared(Collection<Peer> peers) {
+    /// Returns the former leader if, without a request, it has reported a clean stop and has not
+    /// returned as a standby. The key of one that has failed is gone, or shows another state.
+    private @Nullable MemberName shutDown(@Nullable MemberName formerLeader) {
+        MemberStatus member = formerLeader == null ? null : view.member(formerLeader);
+        if (member == null || request != null || member.name().equals(d.me())) {
+            return null;
+        }
+        PostgresState state = member.knownState().orElse(null);
+        return (state == PostgresState.STOPPING || state == PostgresState.STOPPED)
+                        && !(d.answerOf(member.name()) instanceof Answered)
+                ? formerLeader
+                : null;
+    }
+
+    /// Records the other members that are not compared.
+    private void notCompared(Collection<Peer> peers, @Nullable MemberName shutDown) {
         Set<MemberName> compared = peers.stream().map(Peer::name).collect(Collectors.toSet());
         for (MemberName name : view.members().keySet()) {
-            if (!compared.contains(name) && !name.equals(d.me())) {
+            if (!compared.contains(name) && !name.equals(d.me()) && !name.equals(shutDown)) {
                 String why =
                         Candidates.allKnownPeers(d, view).containsKey(name)
                                 ? " is not a candidate: it is not a synchronous standby, or it is the leader that stepped down"
