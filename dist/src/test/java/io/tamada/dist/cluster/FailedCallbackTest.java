@@ -60,7 +60,7 @@ class FailedCallbackTest {
         cluster.awaitHealthy();
         Eventually.await(
                 "the callback of the promotion has failed too",
-                () -> first.log().split("exited with code 1", -1).length > 2);
+                () -> first.log().split("move-address exited", -1).length > 2);
         String started = first.startTime();
         for (Member member : cluster.members()) {
             Files.createFile(member.folder().resolve("permitted"));
