@@ -169,4 +169,18 @@ class CallbackFailuresTest {
         Files.createFile(go);
         awaitAlarms("postgresql.callbacks.on_start exited with code 4");
     }
+
+    @Test
+    void aRoleThatBarmansCallbackSkipsIsNoFailure() {
+        failRoleChange();
+        Path barman = Scripts.write(folder, "patroni_barman", "exit 1");
+        call(
+                "on_role_change",
+                MemberRole.REPLICA,
+                barman + " config-switch --switch-when promoted");
+        awaitAlarms();
+
+        call("on_role_change", MemberRole.REPLICA, barman + " recover");
+        awaitAlarms("postgresql.callbacks.on_role_change exited with code 1");
+    }
 }

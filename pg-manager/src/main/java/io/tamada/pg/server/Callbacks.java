@@ -107,6 +107,16 @@ public final class Callbacks {
 
     /// @param timeout the run time after which the callback is reported as a problem
     private record Call(Notice notice, Command command, Duration timeout) {
+
+        /// Patroni's callback for Barman, and therefore ours, exits with 1 for a role that it
+        /// skips.
+        boolean isSuccess(int code) {
+            return code == 0
+                    || (code == 1
+                            && command.argv().getFirst().matches("(.*/)?(patroni_|tamada-)barman")
+                            && command.argv().contains("config-switch"));
+        }
+
         @Override
         public String toString() {
             return notice.event().setting() + ": " + command.program();
@@ -181,7 +191,7 @@ public final class Callbacks {
         ///
         /// @return the next callback, which has been started
         private synchronized @Nullable Running ended(Call call, int code) {
-            if (code == 0) {
+            if (call.isSuccess(code)) {
                 failures.succeeded(call.notice());
             } else if (!superseded) {
                 report(call, "exited with code " + code, "");
