@@ -164,7 +164,7 @@ interrupt='Start the agent' play 'Install, or add a host'
 succeeds 'Install, or add a host'
 password=$(setting .postgresql.authentication.superuser.password)
 is_healthy >/dev/null || fail "the playbook has ended before the cluster is healthy"
-! sql "$any_primary sslmode=disable" 'SELECT 1' 2>/dev/null || fail "a login in clear text works"
+refuses_clear_text
 changes_nothing
 
 start_writer

@@ -9,17 +9,21 @@ run "$proxy" <<<'systemctl stop postgresql; apt install curl'
 
 install_packages() { block getting-started '1. Install' 2 | run "$1"; }
 
+has_tls() { [ "$(setting .restapi.certfile)" != null ]; }
+
 # start_member HOST SOURCE: with the file that was generated on SOURCE.
 start_member() {
     [ "$1" = "$2" ] || cp -a "$work/host$2/members" "$work/host$1/"
-    block getting-started '2. Configure' 2 | sed "s/node1/node$1/" | run "$1"
+    block getting-started '2. Configure' 2 | sed "s/node1/node$1/" | if [ -e "$work/host$1/members/node$1.crt" ]; then cat; else grep node.yml; fi | run "$1"
     block getting-started '2. Configure' 3 | sed 's/ *#.*/ || [ $? = 3 ]/' | run "$1"
     block getting-started '3. Start' | run "$1"
 }
 
 # join HOST
 join() {
-    block operations 'Add a member' | sed "s/node4=10.0.0.4/node$1=10.0.0.$1/" | run "${members[0]}"
+    local tls=''
+    ! has_tls || { tls=--tls && cp "$work"/ca.{crt,key} "$work/host${members[0]}/members/"; }
+    block operations 'Add a member' | sed "s/--tls node4=10.0.0.4/$tls node$1=10.0.0.$1/" | run "${members[0]}"
     start_member "$1" "${members[0]}"
     use_members "${members[@]}" "$1"
     list_partners
@@ -117,6 +121,11 @@ turn_on_tls() {
     block security 'Turn on TLS' 2 | round
     run "$proxy" <<<'! curl -f http://10.0.0.1:8008/health'
     eventually prints 2 sql "$any_primary" 'SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE ssl'
+    block security 'Turn on TLS' 3 | round
+}
+
+refuses_clear_text() {
+    ! sql "$any_primary sslmode=disable" 'SELECT 1' 2>/dev/null || fail "a login in clear text works"
 }
 
 install_pgbackrest() {
@@ -179,7 +188,7 @@ by_line() {
 add_host() {
     local preparation
     create 4 "$clean"
-    for preparation in prepare_host load_softdog install_callback certify install_pgbackrest; do
+    for preparation in prepare_host load_softdog install_callback install_pgbackrest; do
         "$preparation" 4
     done
     join 4
@@ -194,14 +203,29 @@ retire_host() {
     cut_power 3
 }
 
-reboot_host() {
-    on "$1" systemctl --no-block reboot
+patch_host() {
+    block operations 'Patch the hosts' | sed "s/node1/node$1/; s/systemctl reboot/systemctl --no-block reboot/" |
+        if [ "$1" = "$(primary)" ]; then cat; else grep -v "only on the leader"; fi | run "$1"
     wait "${supervisors[$1]}" || true
     # The others must manage without it, and a real host would not boot on their CPUs.
     writes_go_on
     boot "$1"
     eventually is_healthy
     address_follows
+}
+
+stop_and_start() {
+    local host hosts
+    hosts=$(in_order)
+    block operations 'Stop and start the whole cluster' | by_line
+    for host in $hosts; do
+        run "$host" <<<'! pgrep -x postgres'
+        on "$host" systemctl --no-block poweroff
+        wait "${supervisors[$host]}" || true
+    done
+    for host in $hosts; do
+        boot "$host"
+    done
 }
 
 upgrade_package() {
@@ -253,15 +277,17 @@ live_through_the_year() {
     planned make_mistakes
     planned add_watchdog
     planned add_virtual_address
-    planned turn_on_tls
+    has_tls || planned turn_on_tls
+    refuses_clear_text
     planned add_backups
     # PostgreSQL now completes and archives its last WAL segment when it stops.
     measure_switchover
     planned rotate_secrets
     planned add_host
     planned retire_host
-    planned each reboot_host
+    planned each patch_host
     planned upgrade_package
+    step stop_and_start
     step crash_agent
     step lose_primary
     planned uninstall
