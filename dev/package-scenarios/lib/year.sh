@@ -86,6 +86,7 @@ add_watchdog() {
 install_callback() {
     block clients 'Virtual IP address' >"$work/host$1/etc/tamada/callback.sh"
     block clients 'Virtual IP address' 2 | run "$1"
+    block security 'sudo and PAM' | run "$1"
 }
 
 address_follows() { eventually prints "$(primary)" sql host=10.0.0.100 "SELECT $host_number"; }

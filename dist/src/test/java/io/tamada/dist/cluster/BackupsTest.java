@@ -186,7 +186,7 @@ class BackupsTest {
                                         Files.createDirectory(folder.resolve("barman")),
                                         folder)
                         + section(STREAM)
-                                .where("10.0.0.1,10.0.0.2", "127.0.0.1,127.0.0.1")
+                                .where("10.0.0.1,10.0.0.2,10.0.0.3", "127.0.0.1,127.0.0.1")
                                 .where("5432", old.postgresPort() + "," + next.postgresPort())
                                 .where("user=barman", "user=postgres")
                                 .ini(old));
