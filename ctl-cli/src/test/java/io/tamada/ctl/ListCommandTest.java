@@ -93,7 +93,7 @@ class ListCommandTest {
                 .key(
                         "members/pg1",
                         "{\"state\":\"running\",\"role\":\"replica\",\"alarm\":\"reinitialize it\"}");
-        assertThat(bench.run("list").out()).contains(" ALARM, pg1: reinitialize it\n");
+        assertThat(bench.run("list").out()).contains(" ALARM, pg1: reinitialize it [other]\n");
         assertThat(bench.run("list -f json").out()).doesNotContain("ALARM");
         assertThat(bench.run("why").out()).contains("ALARM, pg1: reinitialize it\n");
     }
@@ -106,6 +106,39 @@ class ListCommandTest {
         assertThat(bench.run("list").out())
                 .contains(" Health: degraded, 2 of 3 members healthy.", " ALARM, pg2: is missing")
                 .doesNotContain("| pg2");
+    }
+
+    @Test
+    void aCauseAndItsConsequencesEndWithTheirCodes() {
+        bench.pair();
+        for (String command : new String[] {"list", "topology"}) {
+            assertThat(bench.run(command).out())
+                    .containsPattern("(?m)^ ALARM, pg0: .* \\[member_unreachable]$")
+                    .containsPattern("(?m)^   - cluster: .* \\[leader_down]$");
+        }
+    }
+
+    @Test
+    void withoutTheVerdictAMembersLineHasEachOfItsCodesOnce() {
+        bench.pair()
+                .config("scope: batman\nctl: {certfile: " + home.resolve("none.pem") + "}\n")
+                .key(
+                        "members/pg1",
+                        """
+                        {"state": "running", "role": "replica", "alarm": "a; b; c", "alarms": [
+                          {"code": "slot_retains_wal", "message": "a"},
+                          {"code": "slot_retains_wal", "message": "b"},
+                          {"code": "storage_fault", "message": "c"}]}
+                        """);
+        assertThat(bench.run("list").out())
+                .endsWith(" ALARM, pg1: a; b; c [slot_retains_wal] [storage_fault]\n");
+    }
+
+    @Test
+    void patronictlHasTheCodesOnlyOnStandardError() {
+        Bench.Ran ran = bench.pair().asPatronictl().onTerminal().run("list");
+        assertThat(ran.out()).endsWith("+\n");
+        assertThat(ran.err()).contains(" [member_unreachable]\n");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.HealthReasons;
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// The lines below the member table.
 public final class Footer {
@@ -26,7 +28,7 @@ public final class Footer {
 
     /// The footer from the DCS alone, with the alarms that the members have published there.
     static String of(MemberTable table) {
-        return of(table, view -> afterProgress(view, alarms(view.members())));
+        return of(table, view -> afterProgress(view, codedAlarms(view.members())));
     }
 
     /// The footer with the verdict of each group that exists, which asks its members.
@@ -49,7 +51,7 @@ public final class Footer {
         health.causes()
                 .forEach((cause, consequences) -> {
                     if (!cause.alarm().is(HealthReasons.PAUSED)) {
-                        lines.add(line(cause));
+                        lines.add(line(cause) + codes(List.of(cause.alarm())));
                         consequences.forEach(reason -> lines.add(consequence(reason)));
                     }
                 });
@@ -61,7 +63,17 @@ public final class Footer {
         return "  - "
                 + reason.about()
                 + ": "
-                + (reason.raised() ? reason.alarm().text() : reason.alarm().message());
+                + (reason.raised() ? reason.alarm().text() : reason.alarm().message())
+                + codes(List.of(reason.alarm()));
+    }
+
+    /// The troubleshooting guide is indexed by these. They come last, so that a script still finds
+    /// the member and the message where it expects them.
+    private static String codes(List<Alarm> alarms) {
+        return alarms.stream()
+                .map(alarm -> " [" + alarm.code() + "]")
+                .distinct()
+                .collect(Collectors.joining());
     }
 
     static String line(ClusterHealth.Reason reason) {
@@ -114,13 +126,18 @@ public final class Footer {
 
     /// One line for each member that has an alarm.
     public static List<String> alarms(Collection<MemberStatus> members) {
-        List<String> lines = new ArrayList<>();
-        for (MemberStatus m : members) {
-            if (m.alarm() != null) {
-                lines.add("ALARM, " + m.name() + ": " + m.alarm());
-            }
-        }
-        return lines;
+        return members.stream().filter(m -> m.alarm() != null).map(Footer::line).toList();
+    }
+
+    private static List<String> codedAlarms(Collection<MemberStatus> members) {
+        return members.stream()
+                .filter(m -> m.alarm() != null)
+                .map(m -> line(m) + codes(m.alarms()))
+                .toList();
+    }
+
+    private static String line(MemberStatus member) {
+        return "ALARM, " + member.name() + ": " + member.alarm();
     }
 
     private static String aligned(String key) {

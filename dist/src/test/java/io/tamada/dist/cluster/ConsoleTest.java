@@ -342,11 +342,22 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void theManualsScreenshotShowsAHealthyCluster() throws IOException {
-        awaitSummary("good", "3 of 3 members healthy");
-        Eventually.await("the lease is shown", () -> text("#lease-left").endsWith(" s"));
-        assertThat(text("#failover")).contains("failover");
+    void theManualsScreenshotShowsAHealthyCluster() throws Exception {
+        try (Cluster sample =
+                SampleCluster.start(CLUSTERS.in(folder.resolve("sample")).names("node"), false)) {
+            browser.open(sample.standbys().getFirst().rest().uri("/console/"));
+            awaitSummary("good", "3 of 3 members healthy");
+            Eventually.await(
+                    "the lease and the promise are shown",
+                    PATIENCE,
+                    () ->
+                            text("#lease-left").endsWith(" s")
+                                    && text("#failover").contains("lose no commits"));
+            photographMembers();
+        }
+    }
 
+    private void photographMembers() throws IOException {
         String bottom =
                 browser.run(
                         """

@@ -58,9 +58,10 @@ class RehearsalTest {
                 });
     }
 
-    /// Runs the command with which an alarm ends.
+    /// Runs the command with which an alarm ends, before its code.
     private static void paste(Member host, String alarm) throws Exception {
-        String arguments = alarm.substring(alarm.lastIndexOf("tamadactl ") + "tamadactl ".length());
+        int start = alarm.lastIndexOf("tamadactl ") + "tamadactl ".length();
+        String arguments = alarm.substring(start, alarm.lastIndexOf(" ["));
         Shell.PLAIN.answering(
                 "y\n",
                 "sh",
