@@ -113,7 +113,7 @@ class ListCommandTest {
         bench.pair();
         for (String command : new String[] {"list", "topology"}) {
             assertThat(bench.run(command).out())
-                    .containsPattern("(?m)^ ALARM, pg0: .* \\[member_unreachable]$")
+                    .containsPattern("(?m)^ ALARM, pg0: .* \\[member_down]$")
                     .containsPattern("(?m)^   - cluster: .* \\[leader_down]$");
         }
     }
@@ -138,7 +138,7 @@ class ListCommandTest {
     void patronictlHasTheCodesOnlyOnStandardError() {
         Bench.Ran ran = bench.pair().asPatronictl().onTerminal().run("list");
         assertThat(ran.out()).endsWith("+\n");
-        assertThat(ran.err()).contains(" [member_unreachable]\n");
+        assertThat(ran.err()).contains(" [member_down]\n");
     }
 
     @Test
