@@ -171,9 +171,11 @@ class CallbackFailuresTest {
     }
 
     @Test
-    void aRoleThatBarmansCallbackSkipsIsNoFailure() {
+    void aRoleThatBarmansCallbackSkipsIsNoFailure() throws Exception {
         failRoleChange();
-        Path barman = Scripts.write(folder, "patroni_barman", "exit 1");
+        Path barman =
+                Files.move(
+                        Scripts.write(folder, "skips", "exit 1"), folder.resolve("patroni_barman"));
         call(
                 "on_role_change",
                 MemberRole.REPLICA,
