@@ -95,7 +95,7 @@ public final class RestoreFirst {
             case WAIT_FOR_PARTNERS ->
                     AWAITS_RESTORE.problem(
                             step.says(),
-                            "start its agent; only if it is gone for good, remove it from raft.partner_addrs and reload");
+                            "start its agent; only if it is gone for good, remove it from partner_addrs and reload");
             default -> null;
         };
     }
