@@ -3,6 +3,7 @@ package io.tamada.tools.chaos;
 import io.tamada.ctl.chaos.ChaosWriter;
 import io.tamada.tools.chaos.cluster.Machine;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -47,8 +48,13 @@ public final class Allowances {
         return unfenced.stream().anyMatch(span -> span.covers(writer, row));
     }
 
-    public boolean mayLose(String writer, ChaosWriter.Row row) {
-        return isUnfenced(writer, row)
-                || discarded.stream().anyMatch(span -> span.covers(writer, row));
+    /// Returns the exception under which this row may be lost in any replication mode.
+    public Optional<Loss> excuse(String writer, ChaosWriter.Row row) {
+        if (isUnfenced(writer, row)) {
+            return Optional.of(Loss.UNFENCED);
+        }
+        return discarded.stream().anyMatch(span -> span.covers(writer, row))
+                ? Optional.of(Loss.DISCARDED)
+                : Optional.empty();
     }
 }

@@ -3,10 +3,9 @@ package io.tamada.tools.chaos;
 import io.tamada.ctl.chaos.ChaosEvidence;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -20,7 +19,7 @@ public final class Chronicle {
     private final Map<String, Integer> remedies = new TreeMap<>();
     private final List<ChaosEvidence.Overlap> overlaps = new ArrayList<>();
     private final Map<String, List<Duration>> gaps = new TreeMap<>();
-    private final Set<Long> lost = new HashSet<>();
+    private final Map<Long, Loss> lost = new HashMap<>();
 
     /// @param written the time from the end of the last fault until writes resumed
     /// @param converged the further time until all standbys streamed
@@ -120,8 +119,8 @@ public final class Chronicle {
         return overlaps;
     }
 
-    /// The IDs of the acknowledged rows that were lost, to which the checks add.
-    public Set<Long> lost() {
+    /// The acknowledged rows that were lost, by their IDs, to which the checks add.
+    public Map<Long, Loss> lost() {
         return lost;
     }
 }

@@ -4,6 +4,8 @@ import io.tamada.ctl.chaos.ChaosEvidence;
 import io.tamada.ctl.chaos.ChaosWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -31,13 +33,29 @@ record Report(String title, Chronicle chronicle, List<ChaosWriter> writers, Stri
         lines.add("two writable primaries: "
                 + chronicle.overlaps().stream().mapToLong(overlap -> overlap.length().toMillis()).sum() + " ms, " + chronicle.overlaps().size()
                 + " times");
-        lines.add("acknowledged rows: " + writers.stream().mapToInt(ChaosWriter::count).sum() + ", lost: " + chronicle.lost().size());
+        lines.add("acknowledged rows: " + writers.stream().mapToInt(ChaosWriter::count).sum());
+        lines.addAll(losses(chronicle.lost().values()));
         lines.add("longest time from the last fault's end until writes resume: " + longest(Chronicle.Round::written)
                 + " s, then until all standbys stream: " + longest(Chronicle.Round::converged) + " s");
         chronicle.gaps().forEach((role, gaps) -> lines.add("write gaps after the loss of " + role + ", in ms: "
                 + gaps.stream().map(Duration::toMillis).sorted().toList()));
         lines.add("alarms that needed a command: " + chronicle.remedies());
         return lines;
+    }
+
+    static List<String> losses(Collection<Loss> lost) {
+        String allowed =
+                lost.stream()
+                        .filter(loss -> loss != Loss.VIOLATION)
+                        .distinct()
+                        .sorted()
+                        .map(loss -> Collections.frequency(lost, loss) + " " + loss.text())
+                        .collect(Collectors.joining(", "));
+        return List.of(
+                "rows lost %s: %d"
+                        .formatted(
+                                Loss.VIOLATION.text(), Collections.frequency(lost, Loss.VIOLATION)),
+                "rows lost as the manual allows: " + (allowed.isEmpty() ? "0" : allowed));
     }
 
     private double longest(Function<Chronicle.Round, Duration> part) {
@@ -110,7 +128,7 @@ record Report(String title, Chronicle chronicle, List<ChaosWriter> writers, Stri
                 someLost = false;
             }
             count++;
-            someLost |= chronicle.lost().contains(row.id());
+            someLost |= chronicle.lost().containsKey(row.id());
         }
         writes(svg, tick, count, someLost, y);
     }

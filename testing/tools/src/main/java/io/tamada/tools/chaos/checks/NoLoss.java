@@ -4,11 +4,13 @@ import io.tamada.ctl.chaos.ChaosEvidence;
 import io.tamada.ctl.chaos.ChaosWriter;
 import io.tamada.tools.chaos.Arena;
 import io.tamada.tools.chaos.Check;
+import io.tamada.tools.chaos.Loss;
 import io.tamada.tools.chaos.Round;
 import io.tamada.tools.chaos.Wait;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,20 +28,23 @@ public final class NoLoss implements Check {
         List<ChaosWriter> writers = arena.clients().all();
         ChaosEvidence acknowledged = ChaosEvidence.of(writers);
         Set<Long> stored = arena.rows();
-        List<Long> times = new ArrayList<>();
+        Map<Long, Loss> lost = round.chronicle().lost();
+        List<ChaosWriter.Row> unexcused = new ArrayList<>();
         for (int i = 0; i < writers.size(); i++) {
             for (ChaosWriter.Row row : acknowledged.written().get(i)) {
-                if (!stored.contains(row.id())
-                        && round.chronicle().lost().add(row.id())
-                        && !round.allowances().mayLose(writers.get(i).name(), row)) {
-                    times.add(row.doneNanos());
+                if (!stored.contains(row.id()) && !lost.containsKey(row.id())) {
+                    round.allowances()
+                            .excuse(writers.get(i).name(), row)
+                            .ifPresentOrElse(
+                                    excuse -> lost.put(row.id(), excuse), () -> unexcused.add(row));
                 }
             }
         }
-        if (times.isEmpty()) {
+        if (unexcused.isEmpty()) {
             return;
         }
-        String loss =
+        List<Long> times = unexcused.stream().map(ChaosWriter.Row::doneNanos).toList();
+        String text =
                 "%d rows are lost that were acknowledged from %s to %s"
                         .formatted(
                                 times.size(),
@@ -47,12 +52,16 @@ public final class NoLoss implements Check {
                                 Wait.timeOfDay(Collections.max(times)));
         boolean promoted =
                 !arena.logs().since(round.begunNanos(), "selected new timeline").isEmpty();
-        if (arena.setup().isSynchronous()
-                || !promoted
-                || (arena.setup().guarded() && times.size() > LAG_ROWS)) {
-            round.violated(loss);
+        boolean violation =
+                arena.setup().isSynchronous()
+                        || !promoted
+                        || (arena.setup().guarded() && times.size() > LAG_ROWS);
+        unexcused.forEach(
+                row -> lost.put(row.id(), violation ? Loss.VIOLATION : Loss.ASYNCHRONOUS));
+        if (violation) {
+            round.violated(text);
         } else {
-            round.say(loss);
+            round.say(text);
         }
     }
 }
