@@ -71,7 +71,7 @@ offer() {
     mkdir -p "$work/tool/DEBIAN"
     printf 'Package: tool\nVersion: %s\nArchitecture: all\nMaintainer: none\nDescription: is upgraded\n' "$2" >"$work/tool/DEBIAN/control"
     (
-        cd "$work/host$1/srv/packages"
+        cd "$work/host$1/srv/packages" || exit
         dpkg-deb --build "$work/tool" "tool_$2.deb" >/dev/null
         dpkg-scanpackages "tool_$2.deb" >>Packages 2>/dev/null
     )
