@@ -4,11 +4,8 @@ import io.tamada.dcs.identity.CertificateScope;
 import io.tamada.dcs.identity.CertificateScope.Purpose;
 import io.tamada.dcs.identity.HostNames;
 import io.tamada.dcs.raft.wire.Address;
-import io.tamada.dcs.tls.PemFiles;
 import io.tamada.dcs.tls.PemTls;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -40,17 +37,10 @@ final class VoterCheck {
     }
 
     private static Stream<String> purposes(Path file) {
-        try {
-            CertificateScope scope =
-                    new CertificateScope((X509Certificate) PemFiles.certificates(file).getFirst());
-            return Stream.of(Purpose.values())
-                    .filter(purpose -> !scope.allows(purpose))
-                    .map(purpose ->
-                            "raft.certfile: the certificate in %s lacks the extended key usage %s, so the other nodes reject it; reissue the certificate with serverAuth and clientAuth"
-                                    .formatted(file, purpose));
-        } catch (IOException _) {
-            // The start fails with the reason.
-            return Stream.empty();
-        }
+        return CertificateScope.read(file).stream()
+                .flatMap(scope -> Stream.of(Purpose.values()).filter(each -> !scope.allows(each)))
+                .map(purpose ->
+                        "raft.certfile: the certificate in %s lacks the extended key usage %s, so the other nodes reject it; reissue the certificate with serverAuth and clientAuth"
+                                .formatted(file, purpose));
     }
 }

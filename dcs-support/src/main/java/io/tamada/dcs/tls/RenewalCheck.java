@@ -2,9 +2,7 @@ package io.tamada.dcs.tls;
 
 import io.tamada.dcs.identity.CertificateScope;
 import io.tamada.dcs.identity.CertificateScope.Purpose;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,17 +27,13 @@ final class RenewalCheck {
     List<String> losses() {
         List<String> found = new ArrayList<>();
         for (Path file : files) {
-            try {
-                if (PemFiles.certificates(file).getFirst() instanceof X509Certificate first) {
-                    CertificateScope now = new CertificateScope(first);
-                    CertificateScope before = previous.put(file, now);
-                    // A file of CAs can change its order.
-                    if (before != null && !isAuthority(before)) {
-                        compare(file, before, now, found);
-                    }
+            CertificateScope now = CertificateScope.read(file).orElse(null);
+            if (now != null) {
+                CertificateScope before = previous.put(file, now);
+                // A file of CAs can change its order.
+                if (before != null && !isAuthority(before)) {
+                    compare(file, before, now, found);
                 }
-            } catch (IOException _) {
-                // This is a key, or the loader reports it.
             }
         }
         return found;

@@ -4,13 +4,10 @@ import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.dcs.identity.CertificateScope;
 import io.tamada.dcs.identity.CertificateScope.Purpose;
-import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.ConfigDocument;
-import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -159,11 +156,8 @@ final class CertificateUseCheck implements Check {
             }
             try {
                 String base = setting.equals(SERVER_FILE) ? text("postgresql.data_dir") : null;
-                Path path = Path.of(Objects.toString(base, "")).resolve(file);
-                return PemFiles.certificates(path).getFirst() instanceof X509Certificate first
-                        ? Optional.of(new CertificateScope(first))
-                        : Optional.empty();
-            } catch (IOException | InvalidPathException _) {
+                return CertificateScope.read(Path.of(Objects.toString(base, "")).resolve(file));
+            } catch (InvalidPathException _) {
                 return Optional.empty();
             }
         }

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The callbacks whose work is still undone. It does no I/O. Thread-safe.
 ///
-/// `on_start`, `on_stop` and `on_role_change` each state the server's role anew, so the success of
-/// one makes up for any earlier callback except `on_reload`. `on_restart` and `on_reload` make up
-/// only for themselves: neither is expected to move an address.
+/// `on_start`, `on_stop` and `on_role_change` each report the server's role, so the success of one
+/// makes up for any earlier callback except `on_reload`. `on_restart` and `on_reload` make up only
+/// for themselves: neither is expected to move an address.
 final class CallbackFailures {
 
     /// What a callback is told.
