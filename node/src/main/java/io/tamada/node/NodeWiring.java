@@ -130,7 +130,7 @@ final class NodeWiring {
                 added(
                         ofAgent,
                         new DuplicateNameGuard(
-                                store(local, settings, local.name(), local.citusGroup()),
+                                store(settings, postgresSettings),
                                 peers,
                                 peers,
                                 local.scope(),
@@ -180,7 +180,7 @@ final class NodeWiring {
                                     next)) {
                         DcsAddresses.check(
                                 next.storeSection(),
-                                store(next, agent.status().settings(), null, next.citusGroup()),
+                                observer(next, agent.status().settings(), next.citusGroup()),
                                 agent::status,
                                 time);
                     }
@@ -253,28 +253,34 @@ final class NodeWiring {
                         local.document().section("ctl"), local.document().section("restapi")));
     }
 
-    /// Opens the DCS.
-    ///
-    /// @param member null to connect as an observer
-    private DistributedConfigStore store(
+    /// Opens the DCS for this member.
+    private DistributedConfigStore store(ClusterSettings settings, PostgresSettings postgres) {
+        DcsProvider provider = providers.forSection(local.storeSection());
+        DcsProvider.Context context = context(local, settings, local.name(), local.citusGroup());
+        if (Files.exists(postgres.dataDir().resolve(ServerSettings.DYNAMIC_COPY))) {
+            return provider.reopen(context);
+        }
+        return postgres.restores() ? provider.openForRestore(context) : provider.open(context);
+    }
+
+    private DistributedConfigStore observer(
+            LocalConfiguration from, ClusterSettings settings, @Nullable Integer group) {
+        return providers.forSection(from.storeSection()).open(context(from, settings, null, group));
+    }
+
+    private DcsProvider.Context context(
             LocalConfiguration from,
             ClusterSettings settings,
             @Nullable MemberName member,
             @Nullable Integer group) {
-        DcsProvider provider = providers.forSection(from.storeSection());
-        DcsProvider.Context context =
-                new DcsProvider.Context(
-                        from.document().section(from.storeSection()),
-                        from.namespace(),
-                        from.scope(),
-                        member,
-                        group,
-                        settings.timings(),
-                        time);
-        Path data = Path.of(String.valueOf(from.document().at("postgresql", "data_dir")));
-        return Files.exists(data.resolve(ServerSettings.DYNAMIC_COPY))
-                ? provider.reopen(context)
-                : provider.open(context);
+        return new DcsProvider.Context(
+                from.document().section(from.storeSection()),
+                from.namespace(),
+                from.scope(),
+                member,
+                group,
+                settings.timings(),
+                time);
     }
 
     /// Returns the Citus integration, or null if this is not a Citus cluster.
@@ -290,7 +296,7 @@ final class NodeWiring {
                 : new Citus(
                         new CitusSettings(
                                 group, String.valueOf(local.document().at("citus", "database"))),
-                        other -> store(live.local(), settings, null, other),
+                        other -> observer(live.local(), settings, other),
                         database -> postgres.connect(database, CITUS_TIMEOUT),
                         postgresSettings.superuserLogin(),
                         (to, event, by) ->

@@ -107,6 +107,11 @@ public final class PostgresSettings {
         return server.proxyUrl();
     }
 
+    /// Whether `bootstrap.method` names a method other than `initdb`.
+    public boolean restores() {
+        return server.bootstrap.custom() != null;
+    }
+
     /// Whether the data directory holds a bootstrap that has not finished. Its [#DYNAMIC_COPY] may
     /// then be that of another cluster's backup.
     public boolean hasUnfinishedBootstrap() {

@@ -77,23 +77,35 @@ public final class RaftProvider implements DcsProvider {
 
     @Override
     public DistributedConfigStore open(Context context) {
-        return open(context, Founding.Quorum.ALL);
+        return open(context, Founding.Quorum.ALL, false);
+    }
+
+    @Override
+    public DistributedConfigStore openForRestore(Context context) {
+        return open(context, Founding.Quorum.ALL, true);
     }
 
     @Override
     public DistributedConfigStore reopen(Context context) {
-        return open(context, Founding.Quorum.MAJORITY);
+        return open(context, Founding.Quorum.MAJORITY, true);
     }
 
-    private static DistributedConfigStore open(Context context, Founding.Quorum quorum) {
+    /// @param bringsData whether the member has or restores the cluster's data. A program may also
+    ///   open a node only to serve the others, and never write a key
+    private static DistributedConfigStore open(
+            Context context, Founding.Quorum quorum, boolean bringsData) {
         KeyPaths paths = KeyPaths.of(context.namespace(), context.scope(), context.group());
         RaftSettings settings = RaftSettings.of(context.settings());
         Network network = network(settings);
         MemberName member = context.member();
+        String memberKey =
+                bringsData && member != null
+                        ? paths.absolute(KeyPaths.MEMBERS + member.value())
+                        : "";
         KeyValueStore store =
                 member == null || settings.self() == null
                         ? client(settings, network, paths, context.time())
-                        : node(settings, network, quorum, member, paths, context.time());
+                        : node(settings, network, quorum, memberKey, paths, context.time());
         return new KeyValueDcs(store, context.member(), context.timings().ttl());
     }
 
@@ -105,10 +117,9 @@ public final class RaftProvider implements DcsProvider {
             RaftSettings settings,
             Network network,
             Founding.Quorum quorum,
-            MemberName member,
+            String memberKey,
             KeyPaths paths,
             TimeSource time) {
-        String memberKey = paths.absolute(KeyPaths.MEMBERS + member.value());
         RecoveringNode node = RecoveringNode.open(settings, network, quorum, memberKey, time);
         return new RaftStore(node, paths, time, node);
     }

@@ -49,8 +49,8 @@ sealed interface Reply {
         }
     }
 
-    /// @param memberKey the absolute path of the key of the member that the node runs; empty for a
-    ///   standalone voter
+    /// @param memberKey the absolute path of the key of the member that the node runs, if that has
+    ///   or restores the cluster's data; otherwise empty
     record Host(String memberKey) implements Reply {}
 
     /// The voters according to the responding leader.

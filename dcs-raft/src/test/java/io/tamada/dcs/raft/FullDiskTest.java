@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.raft.wire.GroupSecret;
 import io.tamada.dcs.raft.wire.Network;
-import io.tamada.ha.model.MemberName;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -83,7 +82,7 @@ class FullDiskTest {
                                 settings,
                                 new Network(GroupSecret.of(settings.password()), null),
                                 Founding.Quorum.ALL,
-                                MemberName.of("a"),
+                                "",
                                 RaftGroup.PATHS,
                                 RaftGroup.TIME));
             }

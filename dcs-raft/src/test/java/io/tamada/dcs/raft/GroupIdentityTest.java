@@ -10,7 +10,6 @@ import io.tamada.dcs.raft.machine.Command;
 import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupId;
-import io.tamada.ha.model.MemberName;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,7 +80,7 @@ class GroupIdentityTest {
                             settings,
                             RaftProvider.network(settings),
                             Founding.Quorum.MAJORITY,
-                            MemberName.of("a"),
+                            "",
                             RaftGroup.PATHS,
                             RaftGroup.TIME)) {
                 group.start(1);

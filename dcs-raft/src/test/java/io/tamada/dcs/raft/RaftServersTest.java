@@ -3,10 +3,17 @@ package io.tamada.dcs.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.KeyPaths;
+import io.tamada.ha.dcs.DcsProvider;
+import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +36,51 @@ class RaftServersTest {
             group.stop(1);
             assertThat(absent(group.store(0), both)).containsExactly(group.address(1).toString());
         }
+    }
+
+    @Test
+    void aNodeIsAwaitedOnlyIfItsMemberBringsData(@TempDir Path folder) throws Exception {
+        RaftProvider provider = new RaftProvider();
+        assertThat(isAwaited(provider::open, folder.resolve("serves"))).isFalse();
+        assertThat(isAwaited(provider::openForRestore, folder.resolve("restores"))).isTrue();
+        assertThat(isAwaited(provider::reopen, folder.resolve("has-data"))).isTrue();
+    }
+
+    private static boolean isAwaited(
+            Function<DcsProvider.Context, DistributedConfigStore> opening, Path directory)
+            throws InterruptedException {
+        String address = RaftGroup.freeAddresses(1).getFirst().toString();
+        try (DistributedConfigStore _ =
+                        opening.apply(
+                                context(
+                                        "voter",
+                                        Map.of(
+                                                "self_addr",
+                                                address,
+                                                "data_dir",
+                                                directory.toString())));
+                DistributedConfigStore other =
+                        new RaftProvider()
+                                .open(
+                                        context(
+                                                "other",
+                                                Map.of("partner_addrs", List.of(address))))) {
+            StoreServers servers = other.servers().orElseThrow();
+            assertThat(servers.list(RaftGroup.in(30)))
+                    .isInstanceOf(StoreServers.Listing.Seen.class);
+            return !servers.absent(Set.of(), RaftGroup.in(30)).isEmpty();
+        }
+    }
+
+    private static DcsProvider.Context context(String member, Map<String, ?> section) {
+        return new DcsProvider.Context(
+                ConfigDocument.of(section),
+                "/service",
+                "demo",
+                MemberName.of(member),
+                null,
+                ClusterSettings.of(ConfigDocument.EMPTY).timings(),
+                RaftGroup.TIME);
     }
 
     private static List<String> absent(RaftStore store, Set<MemberName> present)

@@ -10,7 +10,6 @@ import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.MemberName;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
@@ -99,7 +98,7 @@ class RaftTlsTest {
                 settings,
                 RaftProvider.network(settings),
                 Founding.Quorum.MAJORITY,
-                MemberName.of("a"),
+                "",
                 RaftGroup.PATHS,
                 RaftGroup.TIME);
     }

@@ -66,6 +66,12 @@ public interface DcsProvider {
         return open(context);
     }
 
+    /// Opens a DCS client for a member that is set to restore the cluster from a backup. With an
+    /// embedded DCS, the other members then create no empty cluster before they have seen its key.
+    default DistributedConfigStore openForRestore(Context context) {
+        return open(context);
+    }
+
     /// The input for opening a DCS client.
     ///
     /// @param settings the provider's configuration section

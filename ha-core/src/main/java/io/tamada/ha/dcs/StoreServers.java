@@ -22,9 +22,9 @@ public interface StoreServers {
     /// started again.
     WriteResult remove(String address, Deadline by) throws InterruptedException;
 
-    /// Returns the addresses of the other configured servers that run another member of this
-    /// cluster than these, or that do not respond. No empty cluster is created while there is one,
-    /// because that member may be set to restore a backup.
+    /// Returns the addresses of the other configured servers that do not respond, or whose member
+    /// has or restores the data of this cluster and is not one of these. No empty cluster is
+    /// created while there is one.
     default List<String> absent(Set<MemberName> present, Deadline by) throws InterruptedException {
         return List.of();
     }
