@@ -11,6 +11,6 @@
     force_basic_auth: "{{ tamada_file.restapi.authentication is defined }}"
     use_proxy: false
   register: tamada_verdict
-  until: tamada_verdict.json.state | default('') == 'healthy' and tamada_verdict.json.healthy_members >= tamada_hosts | length
+  until: tamada_verdict.json.state | default('') == 'healthy' and tamada_verdict.json.healthy_members | length >= tamada_hosts | length
   retries: "{{ (tamada_patience | default(tamada_timeout) | int) // 5 }}"
   delay: 5

@@ -38,13 +38,15 @@
     index_var: tamada_condition
     label: "{{ tamada_condition }}"
 
-- name: Ask
+# Without run_once, only the first host would get the answer.
+- name: Ask  # noqa run-once[task]
   ansible.builtin.pause:
     prompt: |-
       This stops {{ tamada_file.scope }} on {{ tamada_hosts | join(', ') }}, and takes it back to {{ tamada_restore_time }}.
       What was written since stays only in the old data, which each host keeps and needs the space for.
       To go on, type the cluster's name
   register: tamada_answer
+  run_once: true
   when: tamada_restore_confirm | length == 0
 
 - name: Require the confirmation

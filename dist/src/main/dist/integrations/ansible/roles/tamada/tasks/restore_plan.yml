@@ -37,7 +37,9 @@
 
 - name: Require a dynamic configuration
   ansible.builtin.assert:
-    that: tamada_restore_configuration is file if tamada_restore_configuration else (tamada_restoring or tamada_latest)
+    that:
+      - tamada_restore_configuration | length > 0 or tamada_restoring | length > 0 or tamada_latest | length > 0
+      - tamada_restore_configuration | length == 0 or tamada_restore_configuration is file
     fail_msg: >-
       The restored cluster needs its dynamic configuration to archive. Set tamada_restore_configuration to the absolute path of a copy;
       a restore drill brings back the backup's patroni.dynamic.json.
