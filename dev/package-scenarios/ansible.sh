@@ -44,7 +44,8 @@ play() {
         boot_rebooted
         sleep 0.2
     done
-    on "$proxy" systemctl kill --signal=KILL play
+    # The unit of a playbook that has ended may be gone.
+    on "$proxy" systemctl kill --signal=KILL play 2>/dev/null || true
     eventually on "$proxy" sh -c '! systemctl status play'
     cat "$control/output" >>"$transcript"
     [ -n "${interrupt:-}" ] || return "$(<"$control/result")"
@@ -72,8 +73,9 @@ offer() {
     printf 'Package: tool\nVersion: %s\nArchitecture: all\nMaintainer: none\nDescription: is upgraded\n' "$2" >"$work/tool/DEBIAN/control"
     (
         cd "$work/host$1/srv/packages" || exit
-        dpkg-deb --build "$work/tool" "tool_$2.deb" >/dev/null
-        dpkg-scanpackages "tool_$2.deb" >>Packages 2>/dev/null
+        mkdir -p "tool$2"
+        dpkg-deb --build "$work/tool" "tool$2/tool.deb" >/dev/null
+        dpkg-scanpackages "tool$2" >>Packages 2>/dev/null
     )
 }
 
@@ -81,7 +83,7 @@ patch_hosts() {
     local host before began=$EPOCHSECONDS
     before=$(timeline)
     for host in "${members[@]}"; do
-        offer "$host" 1 && run "$host" <<<'dpkg --install /srv/packages/tool_1.deb' && offer "$host" 2
+        offer "$host" 1 && run "$host" <<<'dpkg --install /srv/packages/tool1/tool.deb' && offer "$host" 2
     done
     interrupt='rebooting server' play 'Patch and reboot'
     succeeds 'Patch and reboot'
@@ -104,10 +106,28 @@ make_mistake() {
 is_restored() {
     cp "$work/before-target" "$acknowledged"
     nothing_is_lost
-    prints 12345 on 1 sh -c 'tamadactl show-config | sed -n "s/^maximum_lag_on_failover: //p"' >/dev/null || fail "the dynamic configuration is lost"
+    prints 12345 on "${members[0]}" sh -c 'tamadactl show-config | sed -n "s/^maximum_lag_on_failover: //p"' >/dev/null || fail "the dynamic configuration is lost"
     ! grep -s 'method' "$work"/host?/etc/tamada/node.yml || fail "the restore method is left"
+}
+
+has_old_data() { run "$1" <<<'ls /var/lib/postgresql/tamada.before-*/global/pg_control'; }
+
+# The manual's way back from a restore that has failed.
+undo_restore() {
+    local host leader
+    leader=$(primary)
+    target='2020-01-01 00:00:00+00' is_refused 'The restore has failed' Restore
     for host in "${members[@]}"; do
-        run "$host" <<<'ls /var/lib/postgresql/tamada.before-*/global/pg_control'
+        block recovery 'The DCS lost its data' | grep 'on every host' | run "$host"
+    done
+    for host in "${members[@]}"; do
+        run "$host" <<<'cd /etc/tamada; [ ! -e restore.json ] || { rm restore.json; cp node.yml.before-restore node.yml; }
+            cd /var/lib/postgresql; rm -rf tamada; mv tamada.before-* tamada'
+    done
+    run "$leader" <<<'systemctl start tamada'
+    eventually sql "host=10.0.0.$leader" 'SELECT 1'
+    for host in "${members[@]}"; do
+        run "$host" <<<'systemctl start tamada'
     done
 }
 
@@ -122,6 +142,7 @@ restore_with_setbacks() {
     interrupt='Wait until the restored member leads' play Restore
     answer=no succeeds Restore
     is_restored
+    each has_old_data
 }
 
 restore_later_backup() {
@@ -139,6 +160,30 @@ add_host() {
     succeeds 'Install, or add a host'
     changes_nothing
     [ "$(grep -l 10.0.0.4:2222 "$work"/host?/etc/tamada/node.yml | wc -l)" = 4 ] || fail "not every file names the new voter"
+}
+
+# All hosts are lost. The backups and a copy of the dynamic configuration are left.
+restore_on_new_hosts() {
+    local host
+    on 1 tamadactl show-config >"$control/dynamic.yml"
+    make_mistake
+    # Returns once the WAL is in the archive.
+    run "$(primary)" postgres <<<'pgbackrest --stanza=demo check'
+    for host in "${members[@]}"; do
+        cut_power "$host"
+        sed -i "/node$host:/d" "$control/root/inventory.yml"
+    done
+    use_members 5 6 7
+    for host in "${members[@]}"; do
+        provide "$host"
+        run "$host" <<<'apt install pgbackrest' && cp "$work/host1/etc/pgbackrest.conf" "$work/host$host/etc/"
+        sed -i "/hosts:/a\    node$host: {ansible_host: 10.0.0.$host}" "$control/root/inventory.yml"
+    done
+    is_refused 'needs its dynamic configuration' Restore '-e tamada_package=/tamada.deb'
+    succeeds Restore '-e tamada_package=/tamada.deb -e tamada_restore_configuration=/dynamic.yml'
+    password=$(setting .postgresql.authentication.superuser.password)
+    is_restored
+    back_up "$(primary)"
 }
 
 nothing_is_disclosed() {
@@ -171,8 +216,10 @@ start_writer
 step add_backups
 run 1 <<<'tamadactl edit-config --force -s maximum_lag_on_failover=12345'
 step patch_hosts
+step undo_restore
 step restore_with_setbacks
 step restore_later_backup
 step add_host
 nothing_is_disclosed
+step restore_on_new_hosts
 say "All $(wc -l <"$work/promised") rows that were acknowledged and not restored away are there"
