@@ -42,7 +42,7 @@ final class PolicyStateUpdater {
             ClusterState.update(d, view);
             BootstrapState.update(d, view);
             LeaseState.update(d, view);
-            FailsafeListState.update(d, view);
+            FailsafeListState.update(d);
             ReplicationState.update(d, view);
         }
         AgentState.update(d);

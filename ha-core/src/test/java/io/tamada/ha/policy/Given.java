@@ -823,6 +823,7 @@ final class Given {
     Turn turn() {
         List<Step> steps = new ArrayList<>();
         evidence = Evidence.NONE;
+        String silenceBefore = silence;
         for (int round = 0; round < ROUNDS_MAX; round++) {
             Step step = decide();
             steps.add(step);
@@ -837,7 +838,12 @@ final class Given {
             Outcome outcome = done(step.decision());
             if (outcome == null) {
                 evidence = Evidence.NONE;
+                silence = silenceBefore;
                 return new Turn(steps, this);
+            }
+            // As in the engine, the rest of the cycle has no view.
+            if (outcome instanceof Outcome.OfWrite(WriteResult.Unknown(String problem))) {
+                silence = problem;
             }
             evidence = evidence.with(step.decision().rule(), outcome);
         }

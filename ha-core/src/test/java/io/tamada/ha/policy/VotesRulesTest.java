@@ -90,7 +90,7 @@ class VotesRulesTest {
         Given unsure =
                 race().consents("c")
                         .storeSays(Rule.PUBLISH_FAILSAFE, new WriteResult.Unknown("no answer"));
-        Given next = unsure.turn().holds(Rule.PUBLISH_FAILSAFE).after();
+        Given next = unsure.turn().passes(Rule.PUBLISH_FAILSAFE).never(Rule.PROMOTE).after();
         next.storeSays(Rule.PUBLISH_FAILSAFE, new WriteResult.Applied(Revision.of(2)))
                 .turn()
                 .passes(Rule.PROMOTE);

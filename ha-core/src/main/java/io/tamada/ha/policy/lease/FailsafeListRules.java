@@ -2,7 +2,6 @@ package io.tamada.ha.policy.lease;
 
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
-import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.FailsafeMode;
@@ -11,7 +10,6 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.agent.AgentState;
 import io.tamada.ha.policy.election.Candidates;
@@ -54,12 +52,8 @@ public final class FailsafeListRules {
         if (late || !asked.equals(view.failsafe().revision())) {
             return d.release(Rule.FAILSAFE_LIST_CHANGED, null);
         }
-        Outcome written = d.outcome(Rule.PUBLISH_FAILSAFE);
-        if (written == null) {
-            return write(d, view);
-        }
-        return written instanceof Outcome.OfWrite(WriteResult.Unknown _)
-                ? d.holdFor(Duration.ofMillis(500), Rule.PUBLISH_FAILSAFE)
+        return d.notYet(Rule.PUBLISH_FAILSAFE)
+                ? write(d, view)
                 : d.release(Rule.FAILSAFE_LIST_CHANGED, null);
     }
 
@@ -111,13 +105,14 @@ public final class FailsafeListRules {
             d.because(
                     "failsafe_mode: quorum requires at least three members, all with an agent that supports voting; until then the consent of all members is required");
         }
+        FailsafeListState.sends(d, list);
         Precondition unchanged = Precondition.at(view.failsafe().revision());
         return d.write(Rule.PUBLISH_FAILSAFE, new DcsEntry.Failsafe(list), unchanged);
     }
 
     /// Returns the list of this member and all members in the view that have a REST API URL. A
     /// member stays without a key while that may be due to the DCS, or while commits depend on it.
-    static FailsafeList wanted(DecisionContext d, ClusterView view) {
+    private static FailsafeList wanted(DecisionContext d, ClusterView view) {
         Map<MemberName, String> members = new TreeMap<>();
         Candidates.members(d.me(), view).values().forEach(p -> members.put(p.name(), p.apiUrl()));
         FailsafeList stored = view.failsafe().value();
