@@ -19,6 +19,7 @@ import io.tamada.ha.policy.bootstrap.InterruptedWorkRules;
 import io.tamada.ha.policy.election.ElectionRules;
 import io.tamada.ha.policy.leader.LeaderRules;
 import io.tamada.ha.policy.lease.LeaseRules;
+import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.lease.LeaseVerification;
 import io.tamada.ha.policy.lease.OutageRules;
 import io.tamada.ha.policy.recovery.ConnectionRules;
@@ -136,7 +137,7 @@ public final class HaPolicy {
     private static Decision.Hold shortened(DecisionContext d, Decision.Hold hold) {
         Duration atMost = hold.atMost();
         Duration left = d.entitledFor();
-        if (!d.authority().isNone() && d.seen.postgres().mayAcceptWrites()) {
+        if (!d.authority().isNone() && LeaseState.isWritable(d)) {
             atMost =
                     DecisionContext.shorter(
                             atMost, left.minus(LeaseMargins.stop(d.effectiveTtl())));

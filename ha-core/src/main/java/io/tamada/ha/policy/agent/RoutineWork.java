@@ -12,6 +12,7 @@ import io.tamada.ha.policy.Situation;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.bootstrap.DuplicateName;
 import io.tamada.ha.policy.lease.FailsafeView;
+import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.recovery.ConnectionRules;
 import io.tamada.ha.policy.standby.FollowerRules;
 import io.tamada.ha.policy.standby.RecoveryConflicts;
@@ -76,8 +77,7 @@ public final class RoutineWork {
     }
 
     private static boolean hasTime(DecisionContext d, Decision.Hold hold) {
-
-        return !d.seen.postgres().mayAcceptWrites()
+        return !LeaseState.isWritable(d)
                 || !d.permits(Rule.STOP_BEFORE_EDGE)
                 || hold.rule() == Rule.LEADS_BY_CONSENT
                 || d.entitledFor().compareTo(LeaseMargins.stop(d.effectiveTtl()).plus(ORDER)) > 0;

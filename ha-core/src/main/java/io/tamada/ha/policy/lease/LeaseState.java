@@ -48,7 +48,7 @@ public record LeaseState(
     }
 
     /// Whether the server accepts writes, or a task is about to make it do so.
-    static boolean isWritable(DecisionContext d) {
+    public static boolean isWritable(DecisionContext d) {
         return d.seen.postgres().mayAcceptWrites()
                 || d.seen.runs(PostgresTask.StartPrimary.class)
                 || d.seen.runs(PostgresTask.Promote.class);
