@@ -100,6 +100,22 @@ class SyncGuaranteeRulesTest {
     }
 
     @Test
+    void the_sender_of_a_host_that_was_lost_before_it_reported_its_stream_is_no_other_client() {
+        Lsn at = Lsn.of(1000);
+        WalSender catchingUp =
+                new WalSender("b", "replicator", null, "catchup", "potential", 1, at, at, at);
+        for (WalSender left : List.of(B, catchingUp)) {
+            Given primary =
+                    strict().member("b", m -> m.replicationState("in archive recovery"))
+                            .primary(1, 2000, "b", left);
+
+            primary.turn();
+            primary.later(Duration.ofSeconds(3)).turn();
+            primary.later(Duration.ofSeconds(10)).turn().never(Rule.SYNC_KEY_VOID);
+        }
+    }
+
+    @Test
     void strict_quorum_mode_never_clears_the_setting_between_two_standbys() {
         Turn turn =
                 strict().config("synchronous_mode", "quorum")

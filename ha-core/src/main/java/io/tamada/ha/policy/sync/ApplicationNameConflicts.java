@@ -68,9 +68,11 @@ public final class ApplicationNameConflicts {
     private static Set<MemberName> lasting(Observation seen, SenderMemory memory) {
         Set<MemberName> found = new TreeSet<>(memory.duplicateAt().keySet());
         long grace = GRACE.plus(seen.settings().timings().loopWait()).toNanos();
+        Streams streams = seen.memory().replication().streams();
         memory.deniedSince()
                 .forEach((name, since) -> {
-                    if (seen.now() - since >= grace) {
+                    // A host that is lost before it reports its stream leaves a sender too.
+                    if (seen.now() - since >= grace && streams.acknowledges(name.value())) {
                         found.add(name);
                     }
                 });
