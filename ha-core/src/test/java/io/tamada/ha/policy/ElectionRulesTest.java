@@ -214,6 +214,17 @@ class ElectionRulesTest {
     }
 
     @Test
+    void so_does_an_unlisted_member_of_a_standby_cluster() {
+        afterOneTtl(unlistedInStandbyCluster()).passes(Rule.WIN_RACE);
+        afterOneTtl(unlistedInStandbyCluster().peer("c", primaryAt(1000)))
+                .ends(Rule.NOT_IN_FAILSAFE);
+    }
+
+    private static Given unlistedInStandbyCluster() {
+        return race().standbyCluster().config("failsafe_mode", true).failsafe("b", "c");
+    }
+
+    @Test
     void an_unlisted_member_stays_out_beside_a_primary_or_without_the_proof_of_sync() {
         afterOneTtl(unlistedVoter().peer("c", primaryAt(1000))).ends(Rule.NOT_IN_FAILSAFE);
         afterOneTtl(unlistedVoter().failsafe("b", "c", "d")).ends(Rule.NOT_IN_FAILSAFE);

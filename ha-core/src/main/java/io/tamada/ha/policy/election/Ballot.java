@@ -3,7 +3,6 @@ package io.tamada.ha.policy.election;
 import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection;
 import io.tamada.ha.health.Objection.Reason;
-import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PeerAnswer;
@@ -106,15 +105,20 @@ public final class Ballot {
                 rules, members, answers, waived, new Race(false, rules.view().leaderName(), null));
     }
 
-    /// A member outside the failsafe list cannot know whether a primary runs by consent. But
-    /// `/sync` may leave it as the only candidate, so it joins once the listed members have had one
-    /// ttl, if all of them respond as standbys.
+    /// A member outside the failsafe list cannot know whether a primary runs by consent. If it [may
+    /// be needed][#mayNeedUnlisted], it joins once the listed members have had one ttl, if all of
+    /// them respond as standbys.
     private boolean joinsUnlisted(MemberName name, Function<MemberName, PeerAnswer> answers) {
-        ClusterView view = rules.view();
         return race.overdue()
-                && rules.isSynchronous()
-                && view.sync().value().includes(name)
-                && Votes.allOthersFollow(view, name, answers);
+                && mayNeedUnlisted(rules, name)
+                && Votes.allOthersFollow(rules.view(), name, answers);
+    }
+
+    /// Whether a member outside the failsafe list may be the only candidate: `/sync` names it, or
+    /// it alone may have followed the source of a standby cluster to a later timeline.
+    static boolean mayNeedUnlisted(Eligibility rules, MemberName name) {
+        return rules.settings().isStandbyCluster()
+                || (rules.isSynchronous() && rules.view().sync().value().includes(name));
     }
 
     /// Returns what speaks against a member, apart from votes; empty for a candidate.

@@ -142,15 +142,14 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         return null;
     }
 
-    /// A member outside the failsafe list cannot know whether a primary runs by consent. But
-    /// `/sync` may leave it as the only candidate, so it races once the listed members have had one
-    /// ttl, if all of them respond as standbys.
+    /// A member outside the failsafe list cannot know whether a primary runs by consent. But it may
+    /// be the only candidate, so it races once the listed members have had one ttl, if all of them
+    /// respond as standbys.
     private @Nullable Decision unlisted(ClusterView view) {
         if (!Candidates.eligibility(d, view).isOutOfFailsafe(d.me())) {
             return null;
         }
-        if (!Candidates.syncActive(d, view)
-                || !view.sync().value().includes(d.me())
+        if (!Ballot.mayNeedUnlisted(Candidates.eligibility(d, view), d.me())
                 || !d.raceLasts(d.ttl())) {
             return d.hold(Rule.NOT_IN_FAILSAFE);
         }
