@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.OperatorRequest.Reason;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.ScheduledRestart;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -387,6 +389,29 @@ class RequestRulesTest {
                         .request(reinitialize(false))
                         .turn(),
                 Reason.IS_LEADER);
+    }
+
+    @Test
+    void a_standby_cluster_without_a_leader_replaces_only_unusable_data_from_its_source() {
+        Turn turn =
+                leaderlessSite()
+                        .data(new DataFacts(Set.of(), null, DataFacts.Interrupted.REWIND))
+                        .turn()
+                        .ends(Rule.REINITIALIZE);
+
+        assertThat(turn.last().decision())
+                .matches(decision ->
+                        decision
+                                instanceof
+                                Decision.Begin(
+                                        _,
+                                        PostgresTask.Reinitialize(Upstream.Remote _, _),
+                                        _));
+        isRefused(leaderlessSite().turn(), Reason.NO_LEADER);
+    }
+
+    private static Given leaderlessSite() {
+        return given().standbyCluster().leader(null).standbyDown().request(reinitialize(false));
     }
 
     @Test

@@ -104,9 +104,15 @@ final class Liveness {
             admitUnlistedMembers();
         }
         Machine leader = leader();
-        if (leader != null) {
-            PostgresServer truth =
-                    Objects.requireNonNullElse(world.source().server(), leader.postgres());
+        PostgresServer source = world.source().server();
+        PostgresServer truth =
+                leader != null
+                        ? Objects.requireNonNullElse(source, leader.postgres())
+                        // A standby cluster without usable data is copied from its source again.
+                        : world.machinesInService().stream().allMatch(Epilogue::isHalfRepaired)
+                                ? source
+                                : null;
+        if (truth != null) {
             for (Machine m : world.machines()) {
                 Long before = helped.get(m);
                 if ((before == null || now - before >= HELP_AGAIN)

@@ -4,6 +4,7 @@ import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.OperatorRequest.Outcome.Refused;
 import io.tamada.ha.OperatorRequest.Reason;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
@@ -197,15 +198,26 @@ public record RequestRules(DecisionContext d, ClusterView view) {
             return refuse(id, Reason.IS_LEADER, "I am the leader, can not reinitialize");
         }
         Upstream source =
-                leader == null || fromLeader
+                fromLeader
                         ? Upstreams.ofMember(view.leaderMember())
-                        : Upstreams.cloneSource(d, view, leader);
+                        : leader == null
+                                ? sourceWithoutLeader()
+                                : Upstreams.cloneSource(d, view, leader);
         if (source.isNone()) {
             return refuse(id, Reason.NO_LEADER, "Cluster has no leader, can not reinitialize");
         }
         PostgresTask copy = new PostgresTask.Reinitialize(source, fromLeader);
         Decision duty = SyncStandbyRelease.beforeReplacement(d, view);
         return duty != null ? duty : d.said(new Decision.Begin(Rule.REINITIALIZE, copy, id));
+    }
+
+    /// A standby cluster may have no member that can lead, but it has its source. Data that can
+    /// start is kept, because that source may be lost.
+    private Upstream sourceWithoutLeader() {
+        boolean unusable =
+                d.seen.postgres() instanceof LocalPostgres.NoData
+                        || d.seen.data().interrupted() == DataFacts.Interrupted.REWIND;
+        return unusable ? Upstreams.authority(d, view, null) : Upstream.none();
     }
 
     private Decision remove(MemberName name, long id) {
