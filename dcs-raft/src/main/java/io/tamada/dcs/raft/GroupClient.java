@@ -3,6 +3,7 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Caller;
 import io.tamada.dcs.raft.wire.Messages;
+import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Problem;
@@ -107,7 +108,7 @@ final class GroupClient implements RaftRequestSender {
                     if (attempt.sent && !ask.repeatable()) {
                         return new Reply.Failed(attempt.problem);
                     }
-                    problem = attempt.problem;
+                    problem = TlsFailures.prevailing(problem, attempt.problem);
                 }
                 case Reply.NotLeader redirect -> {
                     problem = "no Raft leader is known at " + to;
