@@ -66,7 +66,7 @@ class StalePositionTest {
         Eventually.await(
                 "the voter's answer",
                 Cluster.TIMEOUT,
-                () -> behind.isPrimary() || behind.log().contains("position of pg2 is ahead"));
+                () -> behind.isPrimary() || behind.log().contains("pg2 is ahead"));
         toDcs.slow(Duration.ZERO);
         toDcs.cut();
 
