@@ -102,6 +102,11 @@ class WrongSettingsTest {
         }
         ConfigDocument right = victim.settings();
         victim.stop();
+        // A member repeats its last verdict for half a second.
+        Eventually.await(
+                "the stop shows",
+                Cluster.TIMEOUT,
+                () -> !sound.rest().json("/verdict").at("state").text().equals("healthy"));
         victim.edit(mistake.patch(right, sound.settings()));
         victim.edit("tags: {failover_priority: 2}");
         victim.start();
