@@ -33,12 +33,16 @@ class SyncGuaranteeRulesTest {
     }
 
     private static Given withSlot(boolean active) {
+        return withSlot(active, 1000);
+    }
+
+    private static Given withSlot(boolean active, long endOfWal) {
         Map<String, SlotFacts> slots = Map.of("b", SlotFacts.physical(active, Lsn.of(1000)));
         return strict().config("postgresql", Map.of("use_slots", true))
                 .postgres(
                         new LocalPostgres.Primary(
                                 Given.server(1, List.of(B), slots),
-                                Lsn.of(1000),
+                                Lsn.of(endOfWal),
                                 "b",
                                 "on",
                                 null,
@@ -89,6 +93,17 @@ class SyncGuaranteeRulesTest {
     void a_sender_that_does_not_hold_the_members_slot_is_not_the_member() {
         withSlot(false).turn().passes(Rule.SYNC_KEY_VOID);
         withSlot(true).turn().never(Rule.SYNC_KEY_VOID);
+    }
+
+    @Test
+    void such_a_sender_raises_the_alarm_even_if_it_confirms_nothing() {
+        Given primary = withSlot(false, 2000);
+        primary.turn();
+        Turn turn = primary.later(Duration.ofSeconds(13)).turn();
+
+        assertThat(Problems.of(primary.observation(), turn.memory()))
+                .asString()
+                .contains("application_name of [b]");
     }
 
     @Test

@@ -71,8 +71,10 @@ public final class ApplicationNameConflicts {
         Streams streams = seen.memory().replication().streams();
         memory.deniedSince()
                 .forEach((name, since) -> {
-                    // A host that is lost before it reports its stream leaves a sender too.
-                    if (seen.now() - since >= grace && streams.acknowledges(name.value())) {
+                    // A host that is lost before it reports its stream leaves a sender too, which
+                    // holds the slot and confirms nothing.
+                    boolean other = streams.acknowledges(name.value()) || isSlotIdle(seen, name);
+                    if (other && seen.now() - since >= grace) {
                         found.add(name);
                     }
                 });
