@@ -122,7 +122,7 @@ undo_restore() {
     done
     for host in "${members[@]}"; do
         run "$host" <<<'cd /etc/tamada; [ ! -e restore.json ] || { rm restore.json; cp node.yml.before-restore node.yml; }
-            cd /var/lib/postgresql; rm -rf tamada; mv tamada.before-* tamada'
+            cd /var/lib/postgresql; rm -rf tamada tamada.intent*; mv tamada.before-* tamada'
     done
     run "$leader" <<<'systemctl start tamada'
     eventually sql "host=10.0.0.$leader" 'SELECT 1'
