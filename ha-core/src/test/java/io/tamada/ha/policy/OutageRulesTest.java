@@ -142,24 +142,21 @@ class OutageRulesTest {
         given().leader("a").primary().storeSilent().turn().fences(Rule.FENCE_AT_EDGE);
     }
 
+    private static Given promoting(Duration left) {
+        Given g = leader(left);
+        HeldLease lease = Objects.requireNonNull(g.observation().lease());
+        return g.postgres(Given.standby(1, 1000, null, null))
+                .running(new PostgresTask.Promote(lease, Duration.ofMinutes(1)));
+    }
+
     @Test
     void a_promotion_under_way_is_looked_at_again_when_its_stop_is_due() {
-        Given g = leader(Duration.ofMillis(5300));
-        HeldLease lease = Objects.requireNonNull(g.observation().lease());
-        g.postgres(Given.standby(1, 1000, null, null))
-                .running(new PostgresTask.Promote(lease, Duration.ofMinutes(1)))
-                .turn()
-                .holdsFor(Duration.ofMillis(300));
+        promoting(Duration.ofMillis(5300)).turn().holdsFor(Duration.ofMillis(300));
     }
 
     @Test
     void a_promotion_under_way_is_stopped_by_force() {
-        Given g = leader(Duration.ofSeconds(5));
-        HeldLease lease = Objects.requireNonNull(g.observation().lease());
-        g.postgres(Given.standby(1, 1000, null, null))
-                .running(new PostgresTask.Promote(lease, Duration.ofMinutes(1)))
-                .turn()
-                .fences(Rule.FENCE_AT_EDGE);
+        promoting(Duration.ofSeconds(5)).turn().fences(Rule.FENCE_AT_EDGE);
     }
 
     @Test
