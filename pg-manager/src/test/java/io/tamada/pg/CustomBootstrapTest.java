@@ -243,6 +243,26 @@ class CustomBootstrapTest {
     }
 
     @Test
+    void dataThatIsCopiedInAfterAMethodHasLeftNothingIsStarted() throws Exception {
+        made.bootstrap();
+        made.sql("CREATE TABLE public.t AS SELECT 1 AS x");
+        made.succeed(ServerFixture.FAST);
+        Path backup = Files.move(made.data(), folder.resolve("backup"));
+        use(Map.of("command", "false"));
+        assertThat(made.run(new PostgresTask.Initialize()).succeeded()).isFalse();
+
+        Process copy =
+                new ProcessBuilder("cp", "-a", backup.toString(), made.data().toString()).start();
+        assertThat(copy.waitFor()).isZero();
+        made.restartAgent();
+
+        made.stopped();
+        assertThat(made.manager.dataFacts().interrupted()).isEqualTo(DataFacts.Interrupted.NOTHING);
+        made.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+        assertThat(made.sql("SELECT x FROM public.t")).isEqualTo("1");
+    }
+
+    @Test
     void aFailedPostBootstrapFailsTheBootstrap() {
         made.bootstrapSection.put("post_init", "sh -c 'echo seeds are missing >&2; exit 1' x");
         made.restartAgent();

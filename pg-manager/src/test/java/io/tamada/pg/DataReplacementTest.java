@@ -128,6 +128,19 @@ class DataReplacementTest {
     }
 
     @Test
+    void aRecordFromBeforeThereWasADirectoryDoesNotCoverAnOlderOne() throws Exception {
+        file("before/PG_VERSION");
+        Path control = file("before/global/pg_control");
+        start(Intent.Kind.CLONE);
+        Files.setLastModifiedTime(
+                folder.resolve("volume/data.intent"),
+                FileTime.from(Files.getLastModifiedTime(control).toInstant().plusSeconds(1)));
+        Files.move(folder.resolve("before"), folder.resolve("volume/data"));
+
+        assertThat(DataReplacement.obstacle(site())).contains("will not be overwritten");
+    }
+
+    @Test
     void dataRestoredAfterAFailedCloneIsNotCovered() throws Exception {
         start(Intent.Kind.CLONE).abandon("it failed");
         file("volume/data/PG_VERSION");

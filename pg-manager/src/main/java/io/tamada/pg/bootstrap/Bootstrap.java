@@ -126,6 +126,10 @@ public final class Bootstrap {
             } finally {
                 if (!replacement.isDisplaced()) {
                     memory.creation.hasCreated(replacement.intent());
+                    if (instance.data.isEmpty()) {
+                        // The agent may stop before it discards the attempt.
+                        replacement.abandon("the bootstrap has created nothing");
+                    }
                 }
             }
             if (problem == null) {

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
@@ -167,14 +168,24 @@ public final class IntentFile {
                         paths(p, "link."),
                         Integer.parseInt(p.getProperty("timeline", "0")));
         String inode = p.getProperty("inode", "");
+        FileTime recorded = Files.getLastModifiedTime(file);
         boolean replaced =
                 inode.isEmpty()
-                        ? !isOnSameMount(p, data.root())
+                        ? !isOnSameMount(p, data.root()) || wasCreatedBefore(recorded)
                         : !inode().isEmpty() && !inode.equals(inode());
         boolean sameBoot = OsProcess.bootId().equals(p.getProperty("boot"));
-        return !replaced && stillApplies(intent.kind(), Files.getLastModifiedTime(file), sameBoot)
-                ? intent
-                : null;
+        return !replaced && stillApplies(intent.kind(), recorded, sameBoot) ? intent : null;
+    }
+
+    /// A record without an inode covers the directory that its operation creates, and not one that
+    /// existed elsewhere. A file system without creation times gives the time of the last change.
+    private boolean wasCreatedBefore(FileTime recorded) throws IOException {
+        try {
+            BasicFileAttributes root = Files.readAttributes(data.root(), BasicFileAttributes.class);
+            return root.creationTime().compareTo(recorded) < 0;
+        } catch (NoSuchFileException _) {
+            return false;
+        }
     }
 
     /// Data on which a server has since been started is no longer a leftover.
