@@ -1,6 +1,5 @@
 package io.tamada.node.pooler;
 
-import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
@@ -20,17 +19,18 @@ record Incarnation(SystemId system, int timeline) {
 
     private static final Pattern SUFFIX = Pattern.compile("_(\\d{10,})_(\\d{1,9})$");
 
-    /// Returns the leader's incarnation. What the DCS does not show is taken to be unchanged.
+    /// Returns the leader's incarnation. What the DCS does not show is taken to be unchanged. A
+    /// leader that does not serve yet may publish the role of its stopped data.
     static @Nullable Incarnation of(
             @Nullable SystemId system, MemberStatus leader, @Nullable Incarnation before) {
         if (system == null) {
             return before;
         }
         Timeline timeline = leader.timeline();
-        if (leader.isRunning() && leader.knownRole().orElse(null) != MemberRole.PRIMARY) {
+        if (Wanted.serves(leader) && !leader.isPrimary()) {
             return new Incarnation(system, IN_RECOVERY);
         }
-        if (leader.isRunning() && timeline != null) {
+        if (Wanted.serves(leader) && timeline != null) {
             return new Incarnation(system, timeline.value());
         }
         // An upgraded server will start on the first timeline, and its clients are still paused.

@@ -72,6 +72,9 @@ class GreetingTest {
                 Incarnation.of(
                         upgraded, leader("primary", "stopped", 0), new Incarnation(SYSTEM, 3));
 
+        // The start reports its end before a probe has seen the server.
+        assertThat(Incarnation.of(upgraded, leader("replica", "running", 0), paused))
+                .isEqualTo(paused);
         assertThat(Incarnation.of(upgraded, leader("primary", "running", 1), paused))
                 .isEqualTo(paused);
     }
