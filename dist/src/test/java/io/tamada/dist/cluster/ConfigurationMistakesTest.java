@@ -326,7 +326,7 @@ class ConfigurationMistakesTest {
             }
             manual.statements(leader);
             manual.runNext("reload", leader);
-            manual.runNext("doctor", leader);
+            manual.repeatNext("doctor", leader);
             manual.ends();
             writes.awaitMore(3);
             assertThat(writes.connections()).isEqualTo(connections);

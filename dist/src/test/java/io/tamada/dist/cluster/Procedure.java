@@ -8,6 +8,7 @@ import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
+import io.tamada.testkit.Eventually;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -83,6 +84,21 @@ final class Procedure {
         String command = left.element();
         assertThat(command).as("what %s has next", this).contains(part);
         return run(command, machines);
+    }
+
+    /// The same for a command that the page says to repeat until it succeeds.
+    void repeatNext(String part, Member machine) {
+        String command = left.element();
+        assertThat(command).as("what %s has next", this).contains(part);
+        passOver(command);
+        String _ =
+                Eventually.value(
+                        command + " succeeds",
+                        Eventually.LIMIT,
+                        () ->
+                                shell(machine)
+                                        .answering(
+                                                "", "bash", "-c", here(SHORT + command, machine)));
     }
 
     /// Runs only the last command, to clean up after a failure.
