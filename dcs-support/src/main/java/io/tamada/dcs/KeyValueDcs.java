@@ -165,7 +165,11 @@ public final class KeyValueDcs implements DistributedConfigStore {
     public LeaseResult acquireLeader(LeaseRequest request, Deadline by)
             throws InterruptedException {
         self.require(request.holder());
-        return noted(lease.acquire(request, by));
+        LeaseResult result = lease.acquire(request, by);
+        if (result instanceof LeaseResult.Granted) {
+            leaderWrites.leadsAs(request.holder());
+        }
+        return noted(result);
     }
 
     @Override
@@ -181,6 +185,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
     @Override
     public WriteResult releaseLeader(LeaseGrant held, Deadline by) throws InterruptedException {
         self.require(held.holder());
+        leaderWrites.leadsAs(null);
         return noted(lease.release(held, by));
     }
 

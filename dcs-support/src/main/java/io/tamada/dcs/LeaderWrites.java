@@ -5,18 +5,21 @@ import io.tamada.dcs.KeyValueStore.Range;
 import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// Overwrites the keys in which a leader leaves its state for the next election.
 ///
 /// A request that has timed out can arrive much later, and would then erase a later leader's
 /// position and its reserved timeline. Each request therefore names the revision that this client
 /// saw last. If that is outdated, the key is read and written again until the deadline, so the last
-/// caller still wins.
+/// caller still wins, unless it has lost the leader key in the meantime. Its state would also hide
+/// that the other keys were restored from a backup.
 final class LeaderWrites {
 
     private static final Set<String> KEYS =
@@ -24,6 +27,7 @@ final class LeaderWrites {
 
     private final KeyValueStore store;
     private final Map<String, Precondition> unchanged = new ConcurrentHashMap<>();
+    private volatile @Nullable MemberName holder;
 
     LeaderWrites(KeyValueStore store) {
         this.store = store;
@@ -33,8 +37,24 @@ final class LeaderWrites {
         return KEYS.contains(key);
     }
 
-    /// Takes note of the result of a read.
+    /// @param member for which this client has acquired the leader key; null after its release
+    void leadsAs(@Nullable MemberName member) {
+        holder = member;
+    }
+
+    private boolean hasLostKey(List<Entry> entries) {
+        MemberName member = holder;
+        return member != null
+                && entries.stream()
+                        .filter(entry -> entry.key().equals(KeyPaths.key(DcsKey.LEADER)))
+                        .noneMatch(entry -> member.equals(ClusterCodec.name(entry.value())));
+    }
+
+    /// Takes note of the result of a read. A leader that has lost its key learns no revision.
     void seen(List<Entry> entries) {
+        if (hasLostKey(entries)) {
+            return;
+        }
         for (String key : KEYS) {
             unchanged.put(
                     key,
@@ -58,7 +78,7 @@ final class LeaderWrites {
                 return result;
             }
             seen(entries);
-            // With the same revision, the DCS has refused the write for another reason.
+            // With the same revision, the write would be refused again.
             if (when.equals(unchanged.get(key)) || by.hasPassed()) {
                 return result;
             }

@@ -217,8 +217,12 @@ final class KubernetesStore implements DistributedConfigStore {
             DcsKey.Single key, @Nullable String text, Precondition when, Deadline by)
             throws InterruptedException {
         String name = layout.object(key);
+        boolean ofLeader = key == DcsKey.Single.STATUS || key == DcsKey.Single.HISTORY;
         Edit.Author author =
                 now -> {
+                    if (ofLeader && text != null && leadership.isLost()) {
+                        return new Edit.Refuse("this member no longer holds the leader lease");
+                    }
                     Entry present = Layout.entry(key, now);
                     String objection = objection(present, when);
                     if (objection != null && !(text == null && present == null)) {
@@ -232,10 +236,7 @@ final class KubernetesStore implements DistributedConfigStore {
                     annotations.putAll(layout.annotations(key, text));
                     // A request that arrives after its timeout must not erase a later leader's
                     // state.
-                    boolean guarded =
-                            !(when instanceof Precondition.Whatever)
-                                    || key == DcsKey.Single.STATUS
-                                    || key == DcsKey.Single.HISTORY;
+                    boolean guarded = ofLeader || !(when instanceof Precondition.Whatever);
                     return Edit.Put.of(annotations, guarded);
                 };
         Edit.Result result = objects.edit(name, author, by);

@@ -34,6 +34,9 @@ final class Leadership {
     private final TimeSource time;
     private volatile @Nullable Held held;
 
+    /// The member for which this process has acquired the lease, until it releases that.
+    private volatile @Nullable String claimant;
+
     /// The leader's client addresses; null while this member does not manage them.
     private volatile @Nullable List<?> endpoint;
 
@@ -60,11 +63,23 @@ final class Leadership {
         return now == null ? Map.of() : now.record().annotations();
     }
 
+    /// Whether the leader object no longer names the member that has acquired the lease here.
+    boolean isLost() {
+        String self = claimant;
+        KubeObject known = objects.cache().objects().get(object);
+        if (self == null || known == null) {
+            return false;
+        }
+        LeaderRecord record = LeaderRecord.of(known);
+        return record == null || !record.leader().equals(self);
+    }
+
     /// Records the lease, and routes clients to this member if it already accepts writes.
     private LeaseResult granted(LeaderRecord record, Duration ttl, long askedAt, Deadline by)
             throws InterruptedException {
         Duration given = LeaderRecord.granted(ttl);
         held = new Held(record, askedAt + given.toNanos());
+        claimant = record.leader();
         point(by);
         return new LeaseResult.Granted(
                 new LeaseGrant(
@@ -202,6 +217,7 @@ final class Leadership {
 
     WriteResult release(LeaseGrant grant, Deadline by) throws InterruptedException {
         Held now = held;
+        claimant = null;
         if (now == null || !now.record().acquireTime().equals(grant.session())) {
             return new WriteResult.Refused("the leader lease has expired or was replaced");
         }

@@ -665,6 +665,29 @@ public abstract class DcsContract {
         }
 
         @Test
+        void a_leader_that_has_lost_the_key_does_not_overwrite_a_later_status()
+                throws InterruptedException {
+            DistributedConfigStore store = open(A);
+            DistributedConfigStore other = open(B);
+            var stale = new DcsEntry.Status(ClusterStatus.UNKNOWN.withOptime(Lsn.of(100)));
+            granted(acquire(store, A));
+            write(store, stale);
+            granted(
+                    other.acquireLeader(
+                            new LeaseRequest(B, lasting(), LeaseRequest.Mode.TAKE), by()));
+            write(other, new DcsEntry.Status(ClusterStatus.UNKNOWN.withOptime(Lsn.of(200))));
+
+            refused(store.write(stale, Precondition.whatever(), by()));
+            assertThat(view(store).status().optime()).isEqualTo(Lsn.of(200));
+            refused(store.write(stale, Precondition.whatever(), by()));
+
+            granted(
+                    store.acquireLeader(
+                            new LeaseRequest(A, lasting(), LeaseRequest.Mode.TAKE), by()));
+            write(store, stale);
+        }
+
+        @Test
         void a_process_that_starts_again_gets_its_own_key_back_at_once()
                 throws InterruptedException {
             DistributedConfigStore before = open(A);
