@@ -72,7 +72,10 @@ public final class KeyValueDcs implements DistributedConfigStore {
         this.decoder = decoder;
         this.sessions = new Sessions(store, opening, ttl);
         this.own = new OwnMember(store, sessions);
-        this.leaderWrites = new LeaderWrites(store);
+        this.leaderWrites =
+                new LeaderWrites(
+                        store::range,
+                        (key, text, when, by) -> store.put(key, text, when, null, by));
         this.lease = new LeaderLease(store, sessions, own, ownership);
     }
 
@@ -129,7 +132,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
             return noted(own.write(key, text, when, by));
         }
         return noted(
-                when instanceof Precondition.Whatever && LeaderWrites.covers(key)
+                LeaderWrites.covers(key, when)
                         ? leaderWrites.overwrite(key, text, by)
                         : store.put(key, text, when, null, by));
     }

@@ -20,25 +20,45 @@ import org.jspecify.annotations.Nullable;
 /// saw last. If that is outdated, the key is read and written again until the deadline, so the last
 /// caller still wins, unless it has lost the leader key in the meantime. Its state would also hide
 /// that the other keys were restored from a backup.
-final class LeaderWrites {
+///
+/// [KeyValueDcs] uses this class. So does a backend that stores keys without it.
+public final class LeaderWrites {
+
+    /// Reads all keys of the cluster, like [KeyValueStore#range].
+    @FunctionalInterface
+    public interface Read {
+        Range range(Deadline by) throws InterruptedException;
+    }
+
+    /// Writes a key that does not expire, like [KeyValueStore#put].
+    @FunctionalInterface
+    public interface Write {
+        WriteResult put(String key, String text, Precondition when, Deadline by)
+                throws InterruptedException;
+    }
 
     private static final Set<String> KEYS =
             Set.of(KeyPaths.key(DcsKey.STATUS), KeyPaths.key(DcsKey.HISTORY));
 
-    private final KeyValueStore store;
+    private final Read read;
+    private final Write write;
     private final Map<String, Precondition> unchanged = new ConcurrentHashMap<>();
     private volatile @Nullable MemberName holder;
 
-    LeaderWrites(KeyValueStore store) {
-        this.store = store;
+    public LeaderWrites(Read read, Write write) {
+        this.read = read;
+        this.write = write;
     }
 
-    static boolean covers(String key) {
-        return KEYS.contains(key);
+    /// Whether this write must be made with [#overwrite].
+    public static boolean covers(String key, Precondition when) {
+        return when instanceof Precondition.Whatever && KEYS.contains(key);
     }
 
-    /// @param member for which this client has acquired the leader key; null after its release
-    void leadsAs(@Nullable MemberName member) {
+    /// Takes note that this client has acquired the leader key, or is about to release it.
+    ///
+    /// @param member for which it has acquired the key; null for a release
+    public void leadsAs(@Nullable MemberName member) {
         holder = member;
     }
 
@@ -51,7 +71,7 @@ final class LeaderWrites {
     }
 
     /// Takes note of the result of a read. A leader that has lost its key learns no revision.
-    void seen(List<Entry> entries) {
+    public void seen(List<Entry> entries) {
         if (hasLostKey(entries)) {
             return;
         }
@@ -66,15 +86,16 @@ final class LeaderWrites {
         }
     }
 
-    WriteResult overwrite(String key, String text, Deadline by) throws InterruptedException {
+    /// Writes the key, or refuses if another leader may have written it since.
+    public WriteResult overwrite(String key, String text, Deadline by) throws InterruptedException {
         while (true) {
             Precondition when = unchanged.getOrDefault(key, Precondition.absent());
-            WriteResult result = store.put(key, text, when, null, by);
+            WriteResult result = write.put(key, text, when, by);
             if (result instanceof WriteResult.Applied applied) {
                 unchanged.put(key, Precondition.at(applied.revision()));
             }
             if (!(result instanceof WriteResult.Refused)
-                    || !(store.range(by) instanceof Range.Seen(List<Entry> entries))) {
+                    || !(read.range(by) instanceof Range.Seen(List<Entry> entries))) {
                 return result;
             }
             seen(entries);

@@ -5,6 +5,8 @@ import io.tamada.dcs.ClusterCodec;
 import io.tamada.dcs.ClusterDecoder;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Entry;
+import io.tamada.dcs.KeyValueStore.Range;
+import io.tamada.dcs.LeaderWrites;
 import io.tamada.dcs.OwnName;
 import io.tamada.dcs.etcd.Etcd2Reply.Answered;
 import io.tamada.dcs.etcd.Etcd2Reply.Node;
@@ -65,6 +67,7 @@ final class Etcd2Store implements DistributedConfigStore {
     private final OwnName self;
     private final AccessDenial denial = new AccessDenial();
     private final ClusterDecoder decoder = new ClusterDecoder();
+    private final LeaderWrites leaderWrites = new LeaderWrites(this::range, this::putIf);
     private volatile Duration ttl;
 
     /// Whether the member key was written and has not been found missing since.
@@ -99,21 +102,30 @@ final class Etcd2Store implements DistributedConfigStore {
 
     @Override
     public ReadResult read(Deadline by) throws InterruptedException {
+        return switch (range(by)) {
+            case Range.Unknown(String problem) -> new ReadResult.Unknown(problem);
+            case Range.Seen(List<Entry> entries) -> {
+                leaderWrites.seen(entries);
+                yield new ReadResult.Seen(decoder.decode(entries));
+            }
+        };
+    }
+
+    private Range range(Deadline by) throws InterruptedException {
         Etcd2Reply reply = http.read(Etcd2Http.keys(paths.base()), EVERYTHING, by);
         denial.record(
                 reply instanceof Answered a && (a.status() == 401 || a.status() == 403)
                         ? a.problem()
                         : null);
         return switch (reply) {
-            case Etcd2Reply.NoResponse(String problem, _) -> new ReadResult.Unknown(problem);
+            case Etcd2Reply.NoResponse(String problem, _) -> new Range.Unknown(problem);
             case Answered answered when answered.error() == Etcd2Reply.NO_SUCH_KEY ->
-                    new ReadResult.Seen(decoder.decode(List.of()));
-            case Answered answered when !answered.isOk() ->
-                    new ReadResult.Unknown(answered.problem());
+                    new Range.Seen(List.of());
+            case Answered answered when !answered.isOk() -> new Range.Unknown(answered.problem());
             case Answered answered -> {
                 List<Entry> entries = new ArrayList<>();
                 collect(answered.node(), entries);
-                yield new ReadResult.Seen(decoder.decode(entries));
+                yield new Range.Seen(entries);
             }
         };
     }
@@ -137,20 +149,33 @@ final class Etcd2Store implements DistributedConfigStore {
     @Override
     public WriteResult write(DcsEntry entry, Precondition when, Deadline by)
             throws InterruptedException {
-        Map<String, String> query = new HashMap<>();
-        if (!guard(query, when)) {
-            return new WriteResult.Refused("invalid key revision");
-        }
+        String key = KeyPaths.key(entry.key());
+        String text = ClusterCodec.encode(entry);
         if (entry instanceof DcsEntry.Member(var status)) {
             self.require(status.name());
-            query.put("ttl", seconds(ttl));
+            WriteResult result = putIf(key, text, when, Map.of("ttl", seconds(ttl)), by);
+            if (result.isApplied()) {
+                published = true;
+            }
+            return result;
         }
-        WriteResult result =
-                written(put(KeyPaths.key(entry.key()), query, ClusterCodec.encode(entry), by));
-        if (entry instanceof DcsEntry.Member && result.isApplied()) {
-            published = true;
-        }
-        return result;
+        return LeaderWrites.covers(key, when)
+                ? leaderWrites.overwrite(key, text, by)
+                : putIf(key, text, when, by);
+    }
+
+    private WriteResult putIf(String key, String text, Precondition when, Deadline by)
+            throws InterruptedException {
+        return putIf(key, text, when, Map.of(), by);
+    }
+
+    private WriteResult putIf(
+            String key, String text, Precondition when, Map<String, String> options, Deadline by)
+            throws InterruptedException {
+        Map<String, String> query = new HashMap<>(options);
+        return guard(query, when)
+                ? written(put(key, query, text, by))
+                : new WriteResult.Refused("invalid key revision");
     }
 
     @Override
@@ -304,6 +329,7 @@ final class Etcd2Store implements DistributedConfigStore {
                                 Long.toString(key.created()),
                                 Duration.ofSeconds(Long.parseLong(seconds(wanted))));
                 last = grant;
+                leaderWrites.leadsAs(holder);
                 inDoubt = false;
                 yield new LeaseResult.Granted(grant);
             }
@@ -391,6 +417,7 @@ final class Etcd2Store implements DistributedConfigStore {
     @Override
     public WriteResult releaseLeader(LeaseGrant held, Deadline by) throws InterruptedException {
         self.require(held.holder());
+        leaderWrites.leadsAs(null);
         return written(
                 changed(
                         held,
