@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.port.OrderResult;
 import java.time.Duration;
 import java.util.Map;
@@ -55,6 +56,33 @@ class RestartTurnRulesTest {
                         .ends(Rule.GIVES_BACK_SYNC_DUTY);
 
         waits.after().sync("b", "c", 0).turn().ends(Rule.COPY_LOGICAL_SLOTS);
+    }
+
+    @Test
+    void it_stays_out_of_the_set_while_a_later_claim_is_withdrawn() {
+        Turn turn = claiming(leavingTheSet(), "c").turn().because("c restarts first");
+
+        assertThat(turn.memory().requests().syncDutyReleasedAtNanos()).isNotNull();
+    }
+
+    @Test
+    void it_returns_to_the_set_if_another_standby_does_restart_first() {
+        Turn earlier = claiming(leavingTheSet(), "0").turn().because("0 restarts first");
+        Turn requested =
+                leavingTheSet()
+                        .member("c", m -> m.state(PostgresState.RESTARTING.text()))
+                        .turn()
+                        .because("c restarts first");
+
+        assertThat(earlier.memory().requests().syncDutyReleasedAtNanos()).isNull();
+        assertThat(requested.memory().requests().syncDutyReleasedAtNanos()).isNull();
+    }
+
+    private static Given leavingTheSet() {
+        return claimed(logicalSlot().config("synchronous_mode", true).sync("b", "a", 0))
+                .turn()
+                .ends(Rule.GIVES_BACK_SYNC_DUTY)
+                .after();
     }
 
     @Test

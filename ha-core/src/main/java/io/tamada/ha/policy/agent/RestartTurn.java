@@ -46,7 +46,11 @@ public record RestartTurn(long atNanos, boolean used) {
                         : ahead.stream().allMatch(m -> m.name().compareTo(d.me()) > 0);
         RequestState.claims(d, claims ? new RestartTurn(d.seen.now(), false) : null);
         if (!ahead.isEmpty()) {
-            RequestState.releasesSyncDuty(d, false);
+            // A later claim is about to be withdrawn. If this member returned to the synchronous
+            // set for that moment, the leader would list it just as it stops.
+            if (!claims || !ahead.stream().allMatch(MemberStatus::isRunning)) {
+                RequestState.releasesSyncDuty(d, false);
+            }
             return d.pass(ahead.getFirst().name() + " restarts first");
         }
         MemberStatus published = view.member(d.me());
