@@ -233,6 +233,7 @@ class JournalFileTest {
     void a_frozen_disk_blocks_neither_the_start_nor_a_decision_nor_the_end() throws Exception {
         Path pipe = directory.resolve("data.journal");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        var older = Thread.getAllStackTraces().keySet();
         try (JournalFile journal = start(configured(Map.of()))) {
             assertThat(journal.earlier(1000)).isEmpty();
             RecordedDecision decision = decision(1, "dropped");
@@ -240,10 +241,18 @@ class JournalFileTest {
                 journal.note(decision);
             }
         }
+        List<Thread> writers =
+                Thread.getAllStackTraces().keySet().stream()
+                        .filter(thread -> thread.getName().contains("journal-writer"))
+                        .filter(thread -> !older.contains(thread))
+                        .toList();
+        assertThat(writers).isNotEmpty();
         // This lets the writer end, and leaves it no directory to write to.
         Path thawed = Files.move(pipe, directory.resolve("thawed"));
         Files.createSymbolicLink(pipe, directory.resolve("none/journal"));
         new RandomAccessFile(thawed.toFile(), "rw").close();
+        // It would otherwise create the file again while the directory is deleted.
+        Eventually.await("the writer ends", () -> writers.stream().noneMatch(Thread::isAlive));
     }
 
     @Test
