@@ -5,6 +5,7 @@ import static io.tamada.ha.policy.Answers.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
@@ -149,6 +150,29 @@ class OutdatedDcsRulesTest {
     void the_member_that_wrote_the_timeline_under_the_lease_needs_nobody() {
         wroteTheTimeline().origin(SECOND, true).turn().passes(Rule.WIN_RACE);
         wroteTheTimeline().turn().holds(Rule.DCS_OUTDATED);
+    }
+
+    /// Its agent reads the keys of a successor on timeline 3, and then the DCS is restored.
+    private static Given hasSeenASuccessor(Given formerLeader) {
+        ClusterView restored = formerLeader.view;
+        formerLeader.leader("b").sync("b", "c", 0).history(500, 1000).optime(2000).turn();
+        return formerLeader.store(_ -> restored.toBuilder());
+    }
+
+    @Test
+    void a_former_leader_that_has_seen_a_successor_needs_to_hear_every_member() {
+        Given candidate = hasSeenASuccessor(wroteTheTimeline().origin(SECOND, true));
+        candidate.turn();
+
+        candidate.later(Duration.ofMinutes(5)).turn().holds(Rule.DCS_OUTDATED);
+        candidate.failoverTo("a").turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_former_primary_that_has_seen_a_successor_does_not_start_on_its_restored_key() {
+        Given stopped = findsItsKey().down(ControlData.State.IN_PRODUCTION);
+
+        hasSeenASuccessor(stopped).turn().passes(Rule.SUPERSEDED).ends(Rule.START_STANDBY);
     }
 
     @Test

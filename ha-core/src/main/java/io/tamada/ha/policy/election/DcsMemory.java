@@ -21,6 +21,11 @@ public record DcsMemory(Lsn optime, SyncState sync, int timeline, @Nullable Time
                 view.status().optime(), view.sync().value(), view.timeline(), ledTimeline);
     }
 
+    /// Whether the DCS has shown a timeline after `mine`, even if it no longer does.
+    public boolean hasSeenLaterThan(Timeline mine) {
+        return timeline > mine.value();
+    }
+
     public DcsMemory leading(@Nullable Timeline led) {
         return new DcsMemory(optime, sync, timeline, led);
     }

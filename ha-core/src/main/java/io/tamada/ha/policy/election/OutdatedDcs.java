@@ -117,6 +117,7 @@ public final class OutdatedDcs {
         if (!isOutdated(d, view)
                 || (mine != null
                         && mine.equals(known.ledTimeline())
+                        && !known.hasSeenLaterThan(mine)
                         && Origins.isAuthorized(d.seen))
                 || !(promised || Candidates.eligibility(d, view).isOutOfFailsafe(d.me()))) {
             return unheard;

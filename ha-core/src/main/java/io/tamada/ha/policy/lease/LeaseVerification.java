@@ -95,7 +95,9 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
     private boolean showsLaterLeader() {
         Timeline mine = d.seen.postgres().timeline();
         SyncState sync = view.sync().value();
-        return (mine != null && Timelines.isAnnounced(view, mine.value() + 1))
+        return (mine != null
+                        && (Timelines.isAnnounced(view, mine.value() + 1)
+                                || d.memory.cluster.dcs().hasSeenLaterThan(mine)))
                 || (sync.isActive() && !sync.isLeader(d.me()));
     }
 
