@@ -256,9 +256,42 @@ class ConsoleTest {
     void aLeaderThatIsStoppedAndLeadsAgainHasNotFailedOver() throws IOException {
         Cluster single = CLUSTERS.in(folder.resolve("single")).members(1).start();
         Member member = single.awaitPrimary();
-        member.stop();
+        stopAsIfAtOnce(member, "bootstrap_lead");
         member.start();
         awaitChange(single.awaitPrimary(), "Restart", member + " was shut down, and resumed");
+    }
+
+    @Test
+    @Tag("full")
+    void aShortTermIsNotExplainedByAnEarlierOne() throws IOException {
+        Member former = cluster.awaitPrimary();
+        cluster.switchOver(former, host);
+        cluster.awaitHealthy();
+        cluster.switchOver(host, former);
+        cluster.awaitHealthy();
+        try {
+            stopAsIfAtOnce(former, "promote");
+            cluster.awaitPrimaryAmong(cluster.membersExcept(former));
+        } finally {
+            former.start();
+        }
+        cluster.awaitHealthy();
+        awaitChange(host, "Handover", former + ": shutting down");
+    }
+
+    /// Leaves the journal of a leader that was stopped before its first cycle in steady state.
+    private static void stopAsIfAtOnce(Member leader, String firstRule) throws IOException {
+        leader.stop();
+        Path journal = Path.of(leader.data() + ".journal");
+        List<String> lines = new ArrayList<>(Files.readAllLines(journal));
+        String first =
+                lines.reversed().stream()
+                        .filter(line -> line.contains("\"rule\":\"" + firstRule + "\""))
+                        .findFirst()
+                        .orElseThrow();
+        lines.subList(lines.indexOf(first), lines.size())
+                .removeIf(line -> line.contains("\"rule\":\"leads\""));
+        Files.write(journal, lines);
     }
 
     private void awaitChange(Member server, String kind, String reason) throws IOException {

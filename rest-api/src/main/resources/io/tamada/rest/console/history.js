@@ -9,6 +9,9 @@ const SHOWN = 20;
 // Journal rules of a member in steady state.
 const STEADY = /^(leads|follows)/;
 
+// Journal rules of a leader. A term can end before its first cycle in steady state.
+const LEADING = /^(leads|bootstrap_lead$|promote$)/;
+
 // Rules by which a leader steps down, with the label shown for each.
 const STEP_DOWN_LABELS = {
   hand_over: "Switchover", leave_hands_over: "Handover", leave_stops: "Handover", leave_releases: "Handover",
@@ -24,9 +27,12 @@ const FRESH = 5000;
 const keyOf = change => `${change.timeline} ${change.at}`;
 
 // Where a member's part in a change begins. The winner may already lead when it records the time of the change.
-const lastAsLeader = entries => entries.findLastIndex(e => /^leads/.test(e.rule));
-const lastBeforePromotion = entries => Math.max(entries.findLastIndex(e => /^follows/.test(e.rule)),
-  lastAsLeader(entries.slice(0, entries.findLastIndex(e => e.rule === "promote") + 1)));
+const lastAsLeader = entries => entries.findLastIndex(e => LEADING.test(e.rule));
+// Repeated attempts to promote belong to the same change.
+function lastBeforePromotion(entries) {
+  const promotion = entries.findLastIndex(e => e.rule === "promote");
+  return entries.findLastIndex((e, i) => /^follows/.test(e.rule) || (i < promotion && e.rule !== "promote" && LEADING.test(e.rule)));
+}
 
 // Returns a member's decisions from its last steady state up to `until`. Members in `unreachable` are not queried again.
 async function stepsOf(name, lastSteady, until, unreachable) {
@@ -51,7 +57,7 @@ async function storyOf({ before, at, leader: after }, unreachable) {
   return { former, steps, ...(former === after ? resumed(after, won) : cause(former, after, won, near)) };
 }
 
-const beginsAsLeader = steps => /^leads/.test(steps[0]?.rule);
+const beginsAsLeader = steps => LEADING.test(steps[0]?.rule);
 
 // A leader that succeeds itself, as after a stop of the whole cluster, has not failed over.
 function resumed(name, steps) {
