@@ -3,6 +3,7 @@ package io.tamada.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -310,6 +311,15 @@ class MemberCommandsTest {
         Bench.Ran ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
         assertThat(ran.out()).endsWith("is unknown: its agent does not respond\n");
         assertThat(ran.code()).isEqualTo(4);
+    }
+
+    /// A lost host refuses no connection, so each request takes its whole timeout.
+    @Test
+    void reinitWaitsNoLongerForALostMemberWhenRequestsTimeOut() {
+        bench.members.answer("GET /patroni", 502, "gone");
+        bench.whileWaiting(8, () -> bench.time.advance(Duration.ofSeconds(10)));
+        assertThat(bench.run("reinit batman pg1 --force --wait").out())
+                .endsWith("is unknown: its agent does not respond\n");
     }
 
     @Test

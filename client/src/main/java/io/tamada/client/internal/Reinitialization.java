@@ -5,6 +5,8 @@ import io.tamada.client.Outcome;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,16 +21,12 @@ public record Reinitialization(ClusterAccess access) {
 
     private static final Duration POLL = Duration.ofSeconds(2);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
-
-    /// A day.
-    private static final int POLLS_MAX = 43_200;
+    private static final Duration WAIT_MAX = Duration.ofDays(1);
+    private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
 
     /// The task may start shortly after the request, so a member that still appears unchanged is
     /// considered finished only after this many polls.
     private static final int POLLS_BEFORE_START_MAX = 5;
-
-    /// A minute or more.
-    private static final int SILENT_POLLS_MAX = 30;
 
     /// @param force cancels the member's running task
     public OperationResult begin(MemberStatus member, boolean force, boolean fromLeader) {
@@ -69,7 +67,8 @@ public record Reinitialization(ClusterAccess access) {
         Map<MemberStatus, Course> courses = new HashMap<>();
         OperationResult worst = new OperationResult(Outcome.DONE, "Reinitialize is completed");
         int announced = 0;
-        for (int poll = 0; !waiting.isEmpty() && poll < POLLS_MAX; poll++) {
+        Deadline deadline = Deadline.after(access.time(), WAIT_MAX);
+        for (int poll = 0; !waiting.isEmpty() && !deadline.hasPassed(); poll++) {
             if (announced != waiting.size()) {
                 announced = waiting.size();
                 access.progress()
@@ -88,7 +87,8 @@ public record Reinitialization(ClusterAccess access) {
                                 + ": "
                                 + (facts.report().work() == null ? state : facts.report().work()));
                 OperationResult end =
-                        courses.computeIfAbsent(facts.member(), _ -> new Course()).end(facts, poll);
+                        courses.computeIfAbsent(facts.member(), _ -> new Course(access.time()))
+                                .end(facts, poll);
                 if (end != null) {
                     waiting.remove(facts.member());
                     access.progress().step(end.message());
@@ -112,22 +112,26 @@ public record Reinitialization(ClusterAccess access) {
 
     /// What the polls have shown of one member.
     private static final class Course {
+        private final TimeSource time;
+        private Deadline answerDue;
         private boolean begun;
-        private int silentPolls;
 
         /// An agent that was restarted may have dropped the request, and started the old data.
         private boolean interrupted;
+
+        Course(TimeSource time) {
+            this.time = time;
+            answerDue = Deadline.after(time, SILENCE_MAX);
+        }
 
         /// Returns null while the operation goes on.
         @Nullable OperationResult end(MemberFacts facts, int poll) {
             String state = facts.report().state();
             if (!facts.answered()) {
                 interrupted = true;
-                return ++silentPolls < SILENT_POLLS_MAX
-                        ? null
-                        : unknown(facts, "its agent does not respond");
+                return answerDue.hasPassed() ? unknown(facts, "its agent does not respond") : null;
             }
-            silentPolls = 0;
+            answerDue = Deadline.after(time, SILENCE_MAX);
             if (!state.equals(PostgresState.RUNNING.text())) {
                 begun = true;
                 interrupted &= !state.equals(PostgresState.CREATING_REPLICA.text());
