@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class EarlierReleasesTest {
 
+    private static final String LATEST = "9e13c47e";
     private static final List<String> WITHOUT_MAJOR_UPGRADE = List.of("dacf4e4", "b232ac71");
 
     @TempDir private Path folder;
@@ -38,7 +39,7 @@ class EarlierReleasesTest {
 
     @Test
     void membersOfTheLatestReleaseAreUpgradedOneByOne() throws Exception {
-        membersAreUpgradedOneByOne("688215eb", "raft");
+        membersAreUpgradedOneByOne(LATEST, "raft");
     }
 
     @ParameterizedTest
@@ -49,12 +50,14 @@ class EarlierReleasesTest {
         "3d4569e0, raft",
         "a60fa198, raft",
         "efcdcbed, raft",
+        "688215eb, raft",
         "dacf4e4, etcd",
         "b232ac71, etcd",
         "3d4569e0, etcd",
         "a60fa198, etcd",
         "efcdcbed, etcd",
-        "688215eb, etcd"
+        "688215eb, etcd",
+        "9e13c47e, etcd"
     })
     void membersAreUpgradedOneByOne(String commit, String dcs) throws Exception {
         Software old = Programs.release(commit);
@@ -112,7 +115,7 @@ class EarlierReleasesTest {
         Path archive = Files.createDirectory(folder.resolve("archive"));
         Workload workload = new Workload(600);
         Cluster cluster =
-                clusters.in(folder, Programs.release("688215eb"))
+                clusters.in(folder, Programs.release(LATEST))
                         .dynamic("{synchronous_mode: quorum, synchronous_mode_strict: true}")
                         .dynamic(
                                 "postgresql: {recovery_conf: {restore_command: 'sleep 0.1 && cp %s/%%f %%p'}}"

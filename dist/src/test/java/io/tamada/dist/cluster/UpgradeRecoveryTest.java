@@ -145,7 +145,8 @@ class UpgradeRecoveryTest {
         "3d4569e0, --rollback, old on 15",
         "a60fa198, --finish, new on 17",
         "efcdcbed, --rollback, old on 15",
-        "688215eb, --finish, new on 17"
+        "688215eb, --finish, new on 17",
+        "9e13c47e, --rollback, old on 15"
     })
     void anUpgradeOfAnEarlierReleaseCanBeEnded(String commit, String option, String row)
             throws Exception {
