@@ -13,6 +13,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.Checkpoint;
+import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
@@ -146,6 +147,78 @@ class BlockedServerTest extends ServerFixture {
                 .isNotNull()
                 .extracting(ControlData::shutdown)
                 .isNotNull();
+    }
+
+    @Test
+    void withoutProcessTitlesAShutdownEndsOnlyTheSenderOfAStandbyThatStoppedReading() {
+        TestServer one =
+                server(
+                        "one",
+                        Map.of(
+                                "parameters",
+                                parameters(
+                                        Map.of(
+                                                "wal_sender_timeout",
+                                                0,
+                                                "update_process_title",
+                                                false))));
+        TestServer frozen = server("frozen");
+        TestServer healthy = server("healthy");
+        one.bootstrap(frozen, healthy);
+        frozen.process("SELECT pid FROM pg_stat_wal_receiver").signal(Signal.STOP);
+        // More than the buffers of the connection hold.
+        one.sql("SELECT pg_logical_emit_message(true, 'x', repeat('x', 50000000))");
+        // Each commit wakes the sender, which then fills the rest of its buffer.
+        for (int i = 0; i < 50; i++) {
+            one.sql("SELECT pg_logical_emit_message(true, 'x', '')");
+        }
+
+        one.succeed(FAST);
+
+        ControlData control = Objects.requireNonNull(one.stopped().control());
+        assertThat(control.shutdown()).isNotNull();
+        healthy.await(
+                "the shutdown checkpoint",
+                seen ->
+                        seen instanceof LocalPostgres.Standby s
+                                && s.position().isAfter(control.checkpoint()));
+    }
+
+    @Test
+    void withoutProcessTitlesAReceiverThatIsSlowToExitDoesNotForceAnImmediateShutdown() {
+        TestServer one = server("one");
+        TestServer two = server("two", withoutTitles());
+        one.bootstrap(two);
+        one.sql("CREATE TABLE public.t ()");
+        TestServer.awaitTrue(
+                "the table", () -> two.sql("SELECT to_regclass('public.t') IS NULL").equals("f"));
+        OsProcess receiver = two.process("SELECT pid FROM pg_stat_wal_receiver");
+        receiver.signal(Signal.STOP);
+        CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> two.succeed(FAST));
+
+        Eventually.holdsFor("the shutdown goes on", Duration.ofSeconds(4), () -> !stop.isDone());
+        receiver.signal(Signal.CONT);
+        stop.join();
+
+        assertThat(Objects.requireNonNull(two.stopped().control()).state())
+                .isEqualTo(ControlData.State.SHUT_DOWN_IN_RECOVERY);
+    }
+
+    @Test
+    void withoutProcessTitlesAnyClientMayBeLoggedInOrWaitingToBe() throws SQLException {
+        TestServer one = checked(withoutTitles());
+        try (Connection client = one.connect(one.settings().server().superuser)) {
+            OsProcess backend = one.process("SELECT " + Sql.one(client, "SELECT pg_backend_pid()"));
+            List<OsProcess> processes = List.of(backend, one.process(CHECKPOINTER));
+
+            assertThat(processes).filteredOn(ServerProcesses::isSession).containsOnly(backend);
+            assertThat(processes).filteredOn(ServerProcesses::isLoginWaiting).containsOnly(backend);
+            assertThat(processes).noneMatch(ServerProcesses::isLoginLockedOut);
+        }
+    }
+
+    private Map<String, ?> withoutTitles() {
+        return Map.of("parameters", parameters(Map.of("update_process_title", false)));
     }
 
     @Test

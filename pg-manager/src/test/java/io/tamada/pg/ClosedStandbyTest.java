@@ -13,6 +13,9 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.sql.Sql;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -23,18 +26,45 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A standby is restarted during a transaction with many subtransactions, and accepts no
-/// connections until that ends.
+/// connections until that ends. Its processes show no activity in their titles.
 @Tag("integration")
 @Tag("full")
 class ClosedStandbyTest extends ServerFixture {
+    private static final Map<String, ?> PREPARES = Map.of("max_prepared_transactions", 1);
+
     private TestServer primary;
     private TestServer standby;
     private Connection batch;
 
+    /// While this file exists, the archive takes longer to fail than the standby waits between
+    /// requests.
+    private Path slow;
+
+    private Path requests;
+
     @BeforeEach
     void restartDuringBatch() throws SQLException {
-        primary = server("one");
-        standby = server("two");
+        primary = server("one", Map.of("parameters", parameters(PREPARES)));
+        slow = folder.resolve("slow");
+        requests = folder.resolve("requests");
+        standby =
+                server(
+                        "two",
+                        Map.of(
+                                "parameters",
+                                parameters(
+                                        Map.of(
+                                                "update_process_title",
+                                                false,
+                                                "max_prepared_transactions",
+                                                1,
+                                                "wal_retrieve_retry_interval",
+                                                500)),
+                                "recovery_conf",
+                                Map.of(
+                                        "restore_command",
+                                        "test -e %s && sleep 2 && echo %%f >>%s; false"
+                                                .formatted(slow, requests))));
         primary.bootstrap(standby);
         primary.sql("CREATE TABLE public.t (i int)");
         batch = primary.connect(primary.settings().server().superuser);
@@ -94,6 +124,54 @@ class ClosedStandbyTest extends ServerFixture {
                 .contains(AlarmCode.STANDBY_REFUSES_QUERIES);
         assertThat(standby.manager.recheck(standby.look(), standby.soon()))
                 .isInstanceOf(LocalPostgres.Standby.class);
+    }
+
+    @Test
+    void itIsRecognizedWhileItWaitsForASlowArchive() throws IOException {
+        primary.sql("INSERT INTO public.t VALUES (0)");
+        awaitSamePosition();
+        Lsn committed = primary.primary().position();
+        assertThat(primary.manager.fence(primary.soon())).isTrue();
+        Files.createFile(slow);
+        TestServer.awaitTrue("requests", () -> lines(requests).size() >= 2);
+
+        standby.restartAgent();
+
+        standby.await(
+                "its position",
+                seen ->
+                        seen instanceof LocalPostgres.Standby s
+                                && !s.received().isBefore(committed));
+        assertThat(standby.manager.facts().refusesQueries()).isTrue();
+        assertThat(standby.standby().isStreaming()).isFalse();
+    }
+
+    @Test
+    void itKnowsItsPositionOnALaterTimelineWithoutAStream() throws SQLException {
+        // A prepared transaction outlasts a promotion.
+        Sql.execute(batch, "PREPARE TRANSACTION 'batch'");
+        // A shutdown checkpoint would open the standby.
+        assertThat(primary.manager.fence(primary.soon())).isTrue();
+        var _ =
+                primary.run(
+                        new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        primary.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        primary.sql("INSERT INTO public.t VALUES (0)");
+        awaitSamePosition();
+        Lsn committed = primary.primary().position();
+        assertThat(primary.manager.fence(primary.soon())).isTrue();
+
+        standby.restartAgent();
+
+        LocalPostgres seen =
+                standby.await(
+                        "its position",
+                        now ->
+                                now instanceof LocalPostgres.Standby s
+                                        && !s.isStreaming()
+                                        && !s.received().isBefore(committed));
+        assertThat(seen.timeline()).isEqualTo(Timeline.of(2));
+        assertThat(standby.manager.facts().refusesQueries()).isTrue();
     }
 
     @Test

@@ -48,11 +48,18 @@ class MissingWalTest {
         server.section.put(
                 "parameters",
                 Map.of(
-                        "unix_socket_directories", folder.toString(),
-                        "shared_buffers", "16MB",
-                        "fsync", false,
-                        "max_wal_size", "32MB",
-                        "min_wal_size", "32MB"));
+                        "unix_socket_directories",
+                        folder.toString(),
+                        "shared_buffers",
+                        "16MB",
+                        "fsync",
+                        false,
+                        "update_process_title",
+                        false,
+                        "max_wal_size",
+                        "32MB",
+                        "min_wal_size",
+                        "32MB"));
         server.restartAgent();
         return server;
     }
@@ -148,13 +155,14 @@ class MissingWalTest {
         MissingWalDetector.Source source =
                 new MissingWalDetector.Source(
                         primary.upstream(), primary.settings().server().listen, false, end);
-        String file = primary.sql("SELECT pg_walfile_name('" + end + "')");
 
-        assertThat(MissingWalDetector.examine(site, source, file).gone()).isFalse();
+        assertThat(MissingWalDetector.examine(site, source).gone()).isNull();
 
         standby.sql("ALTER SYSTEM SET recovery_min_apply_delay = 0");
         standby.sql("SELECT pg_reload_conf()");
-        TestServer.awaitTrue("the end of the delay", () -> standby.sql(delayed).equals("0"));
-        assertThat(MissingWalDetector.examine(site, source, file).gone()).isTrue();
+        TestServer.awaitTrue(
+                "the diagnosis", () -> MissingWalDetector.examine(site, source).gone() != null);
+        assertThat(MissingWalDetector.examine(site, source).gone())
+                .isEqualTo(primary.sql("SELECT pg_walfile_name('" + end + "')"));
     }
 }

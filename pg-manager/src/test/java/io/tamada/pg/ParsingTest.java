@@ -12,7 +12,6 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.bootstrap.BaseBackup;
 import io.tamada.pg.config.ParameterError;
 import io.tamada.pg.config.RunningParameters;
-import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.rewind.CrashRecovery;
 import io.tamada.pg.rewind.WalComparison;
 import io.tamada.pg.server.PostmasterFile;
@@ -52,17 +51,6 @@ class ParsingTest {
         assertThat(version.number()).isEqualTo(number);
         assertThat(version.major()).isEqualTo(major);
         assertThat(version.majorText()).isEqualTo(majorText);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "postgres: test: startup waiting for 000000010000000000000005, true",
-        "postgres: startup process   recovering 000000010000000000000005, false",
-    })
-    void titlesOfRecoveringServers(String title, boolean waits) {
-        assertThat(MissingWalDetector.Progress.of(title))
-                .isEqualTo(new MissingWalDetector.Progress(waits, "000000010000000000000005"));
-        assertThat(MissingWalDetector.Progress.of("postgres: test: checkpointer")).isNull();
     }
 
     @Test

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which sessions a standby ends so that its replay goes on.
+/// Which sessions a standby ends so that its replay goes on, even if it does not track their
+/// activity.
 @Tag("integration")
 class ReplayBlockersTest extends ServerFixture {
     private static final String SNAPSHOT = "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1";
@@ -39,7 +40,12 @@ class ReplayBlockersTest extends ServerFixture {
                         "two",
                         Map.of(
                                 "parameters",
-                                parameters(Map.of("max_standby_streaming_delay", -1))));
+                                parameters(
+                                        Map.of(
+                                                "max_standby_streaming_delay",
+                                                -1,
+                                                "track_activities",
+                                                false))));
         primary.bootstrap();
         primary.sql("CREATE TABLE public.t AS SELECT generate_series(1, 100) i");
         standby.cloneAndStart(primary);

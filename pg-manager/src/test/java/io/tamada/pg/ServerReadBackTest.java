@@ -185,7 +185,10 @@ class ServerReadBackTest extends ServerFixture {
         assertThat(await(server, instance, "commits_blocked")).contains("node2");
         // Commits wait only after the checkpointer has seen the setting.
         server.sql("CHECKPOINT");
-        Thread commit = Thread.ofVirtual().start(() -> server.sql("CREATE TABLE public.t ()"));
+        Thread commit =
+                Thread.ofVirtual()
+                        .start(() ->
+                                server.sql("SET track_activities = off; CREATE TABLE public.t ()"));
         if (!major.equals("9.6")) {
             await(server, instance, "commits_blocked", "commits_waiting");
         }

@@ -8,6 +8,7 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.OpenWal;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
@@ -135,10 +136,9 @@ public final class HealthWatch {
         List<OsProcess> startup = ServerProcesses.startup(now);
         if (starting && !startup.isEmpty()) {
             OsProcess process = startup.getFirst();
-            MissingWalDetector.Progress shown = MissingWalDetector.Progress.of(process.title());
             course.sample(
                     process.pid(),
-                    shown == null ? null : shown.file(),
+                    OpenWal.ofRecovery(process),
                     startup.size() == 1
                             && Usage.of(process).sleeps()
                             && now.data.hasStandbySignal());

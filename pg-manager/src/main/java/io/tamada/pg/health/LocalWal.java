@@ -1,20 +1,34 @@
 package io.tamada.pg.health;
 
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.server.OpenWal;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.WalEnd;
 import io.tamada.pg.storage.WalSegment;
+import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// Checks whether a stalled standby still has local WAL to replay.
+/// Checks whether a stalled standby still has local WAL to replay, and which segment it needs next.
 public final class LocalWal {
 
     /// The startup process has a record but is not applying it yet.
@@ -28,45 +42,94 @@ public final class LocalWal {
     /// The offset of `xlp_pageaddr` in a page header.
     private static final int PAGE_ADDRESS = 8;
 
+    private static final Pattern BACKUP_START =
+            Pattern.compile("START WAL LOCATION: (\\p{XDigit}{1,8}/\\p{XDigit}{1,8})");
+
     private LocalWal() {}
 
-    /// @param current the segment that it replays or waits for
-    public static boolean hasMoreToReplay(PostgresInstance instance, WalSegment current) {
-        return hasNextSegment(instance, current) || holdsBack(instance);
+    /// Whether replay rests in the middle of its WAL.
+    static boolean hasMoreToReplay(PostgresInstance instance) {
+        OsProcess startup = ServerProcesses.listedStartup(instance);
+        return (startup != null && OpenWal.segment(startup) != null && startup.isSleeping())
+                || holdsBack(instance);
     }
 
-    private static boolean hasNextSegment(PostgresInstance instance, WalSegment current) {
+    /// Returns the segment from which a stream would continue the local WAL; null if the files
+    /// cannot be read.
+    ///
+    /// @param position a position that the server has reached; null if it has reported none
+    static @Nullable WalSegment needed(
+            PostgresInstance instance, ControlFile.Read control, @Nullable Lsn position) {
+        long size = control.segmentSize();
         try {
-            return hasSegmentAt(instance, current.start(), current.size())
-                    && hasSegmentAt(instance, current.end(), current.size());
-        } catch (IOException e) {
-            // WAL that cannot be checked is not reported as missing.
-            return true;
+            Lsn from = position == null || position.isZero() ? redo(instance, control) : position;
+            Timeline own = control.control().latestTimeline();
+            HistoryFiles histories = new HistoryFiles(instance.data);
+            int newest = histories.newest(own.value());
+            Timeline latest =
+                    histories.forkOf(newest, own.value()) == null ? own : Timeline.of(newest);
+            TimelineHistory history = instance.data.history(latest);
+            Path directory = instance.data.walDirectory();
+            Map<Lsn, Timeline> written = new HashMap<>();
+            for (String name : DataDirectory.names(directory, _ -> true)) {
+                WalSegment segment = WalSegment.parse(name, size);
+                if (segment != null
+                        && segment.end().isAfter(from)
+                        && hasPage(directory.resolve(name), segment, 0)) {
+                    written.merge(
+                            segment.start(), segment.timeline(), (a, b) -> a.isBefore(b) ? b : a);
+                }
+            }
+            Lsn start = Lsn.of(from.value() & -size);
+            for (Timeline on = written.get(start); on != null; on = written.get(start)) {
+                WalSegment segment = new WalSegment(on, start, size);
+                if (!written.containsKey(segment.end())
+                        && !isComplete(directory, segment, control.pageSize())) {
+                    break;
+                }
+                start = segment.end();
+            }
+            return WalSegment.parse(
+                    WalSegment.name(history, latest, start.value() / size, size), size);
+        } catch (IOException _) {
+            return null;
         }
     }
 
-    private static boolean hasSegmentAt(PostgresInstance instance, Lsn start, long size)
+    /// Returns where recovery begins.
+    private static Lsn redo(PostgresInstance instance, ControlFile.Read control)
             throws IOException {
-        Path directory = instance.data.walDirectory();
-        for (String name : DataDirectory.names(directory, _ -> true)) {
-            WalSegment segment = WalSegment.parse(name, size);
-            if (segment != null
-                    && segment.start().equals(start)
-                    && isWritten(directory.resolve(name), segment)) {
-                return true;
-            }
-        }
-        return false;
+        Matcher label =
+                BACKUP_START.matcher(
+                        instance.data.hasBackupLabel()
+                                ? Files.readString(
+                                        instance.data.file("backup_label"),
+                                        StandardCharsets.ISO_8859_1)
+                                : "");
+        String redo =
+                label.find()
+                        ? label.group(1)
+                        : control.values().get("Latest checkpoint's REDO location");
+        return redo == null ? control.control().checkpoint() : Lsn.parse(redo);
+    }
+
+    /// Whether a segment is full, or ends with a switch to the next.
+    private static boolean isComplete(Path directory, WalSegment segment, int pageSize)
+            throws IOException {
+        String name = WalSegment.name(segment.timeline(), segment.start(), segment.size());
+        return hasPage(directory.resolve(name), segment, segment.size() - pageSize)
+                || segment.end()
+                        .equals(
+                                new WalEnd(directory, segment.timeline(), segment.size(), pageSize)
+                                        .after(segment.start()));
     }
 
     /// A recycled segment already has its future name, but still its old page addresses.
-    private static boolean isWritten(Path file, WalSegment segment) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            ByteBuffer header =
-                    ByteBuffer.wrap(in.readNBytes(PAGE_ADDRESS + Long.BYTES))
-                            .order(ByteOrder.nativeOrder());
-            return header.limit() == PAGE_ADDRESS + Long.BYTES
-                    && header.getLong(PAGE_ADDRESS) == segment.start().value();
+    private static boolean hasPage(Path file, WalSegment segment, long offset) throws IOException {
+        try (FileChannel in = FileChannel.open(file)) {
+            ByteBuffer address = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
+            return in.read(address, offset + PAGE_ADDRESS) == Long.BYTES
+                    && address.getLong(0) == segment.start().value() + offset;
         }
     }
 

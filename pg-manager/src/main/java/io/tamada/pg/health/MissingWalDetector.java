@@ -8,9 +8,11 @@ import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.OpenWal;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.ServerLog;
+import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -21,8 +23,6 @@ import io.tamada.pg.storage.WalSegment;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Diagnoses why a standby receives no WAL, in particular whether the source has removed the next
@@ -34,16 +34,12 @@ public final class MissingWalDetector {
 
     private static final Duration STALL = Duration.ofSeconds(5);
 
-    /// A server whose position is unknown may need a long time to replay one segment.
-    private static final Duration LONG_STALL = Duration.ofMinutes(1);
-
     private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
     private static final Duration ANSWER = Duration.ofSeconds(3);
 
     private final TimeSource time;
     private final Changes changes;
     private final Job job;
-    private @Nullable OsProcess startup;
     private @Nullable Wait wait;
 
     private @Nullable Finding finding;
@@ -65,26 +61,13 @@ public final class MissingWalDetector {
         }
     }
 
-    /// The recovery progress shown in the title of the startup process.
-    ///
-    /// @param waits whether the process is still waiting for the file
-    public record Progress(boolean waits, String file) {
-
-        private static final Pattern TITLE =
-                Pattern.compile("startup.* (waiting for|recovering) ([0-9A-F]{24})");
-
-        public static @Nullable Progress of(String title) {
-            Matcher m = TITLE.matcher(title);
-            return m.find() ? new Progress(m.group(1).startsWith("waiting"), m.group(2)) : null;
-        }
-    }
-
-    /// @param gone whether the server needs a segment that its source has removed
+    /// @param gone the segment that the server needs and its source has removed; null for none
     /// @param delayed whether the server is delaying the replay of WAL that it has
     /// @param error why it cannot stream; null if unknown
-    public record Diagnosis(boolean gone, boolean delayed, @Nullable String error) {}
+    public record Diagnosis(@Nullable String gone, boolean delayed, @Nullable String error) {}
 
-    private record Wait(String file, Source source, long sinceNanos) {}
+    /// @param furthest the furthest segment at which recovery was seen; null if it was seen at none
+    private record Wait(@Nullable String furthest, Source source, long sinceNanos) {}
 
     private record Finding(String problem, boolean archive, long sinceNanos) {}
 
@@ -125,86 +108,82 @@ public final class MissingWalDetector {
 
     /// Called when the server is in recovery and not streaming.
     void notStreaming(PostgresInstance instance, OsProcess postmaster, Source source) {
-        OsProcess process = startup(postmaster);
-        Progress progress = process == null ? null : Progress.of(process.title());
-        // No diagnosis is possible while restore_command is running.
-        if (process == null || progress == null) {
+        OsProcess startup = ServerProcesses.listedStartup(postmaster);
+        if (startup == null) {
             return;
         }
-        if (!process.listedChildren().isEmpty()) {
+        Wait due = due(OpenWal.ofRecovery(startup), source);
+        // No diagnosis is possible while restore_command is running.
+        if (!startup.listedChildren().isEmpty()) {
             synchronized (this) {
                 error = Objects.requireNonNullElse(error, "restore_command is still running");
             }
-            return;
+        } else if (due != null && startup.isSleeping()) {
+            job.poll(RETRY_DELAY, () -> answered(due, examine(instance, due.source())));
         }
-        Wait due = due(progress, source);
-        if (due != null) {
-            job.poll(RETRY_DELAY, () -> answered(due, examine(instance, due.source(), due.file())));
-        }
-    }
-
-    private @Nullable OsProcess startup(OsProcess postmaster) {
-        OsProcess known = startup;
-        if (known == null || !known.isAlive()) {
-            known =
-                    postmaster.listedChildren().stream()
-                            .filter(child -> Progress.of(child.title()) != null)
-                            .findFirst()
-                            .orElse(null);
-            startup = known;
-        }
-        return known;
     }
 
     /// Returns the wait to investigate at the source now; null if no check is due.
-    private synchronized @Nullable Wait due(Progress progress, Source source) {
+    ///
+    /// @param segment where recovery is now; null if unknown
+    private synchronized @Nullable Wait due(@Nullable String segment, Source source) {
         long now = time.nanos();
         Wait known = wait;
-        int order = known == null ? 1 : progress.file().compareTo(known.file());
-        if (known == null || order > 0 || !known.source().equals(source)) {
+        String furthest = known == null ? null : known.furthest();
+        // A record that continues in the next segment is reread from its start on each attempt.
+        boolean further =
+                segment != null
+                        && furthest != null
+                        && OpenWal.BY_POSITION.compare(segment, furthest) > 0;
+        if (known == null || further || !known.source().equals(source)) {
             finding = null;
             job.dueIn(Duration.ZERO);
-            wait = new Wait(progress.file(), source, now);
+            wait = new Wait(segment, source, now);
             return null;
         }
-        // A record that continues in the next segment is reread from its start on each attempt.
-        if (order < 0) {
-            return null;
+        if (furthest == null) {
+            known = new Wait(segment, source, known.sinceNanos());
+            wait = known;
         }
-        Duration stall = progress.waits() || source.position() != null ? STALL : LONG_STALL;
-        return now - known.sinceNanos() < stall.toNanos() ? null : known;
+        return now - known.sinceNanos() < STALL.toNanos() ? null : known;
     }
 
     private void answered(Wait about, Diagnosis diagnosis) {
-        boolean gone = diagnosis.gone();
+        String problem =
+                diagnosis.gone() == null
+                        ? null
+                        : "the next required WAL segment %s has been removed from %s"
+                                .formatted(diagnosis.gone(), about.source());
         synchronized (this) {
-            if (about.equals(wait)) {
-                error = diagnosis.error();
-                delayed = diagnosis.delayed();
+            Wait known = wait;
+            if (known == null || known.sinceNanos() != about.sinceNanos()) {
+                return;
             }
-            if (!about.equals(wait) || gone == (finding != null)) {
+            error = diagnosis.error();
+            delayed = diagnosis.delayed();
+            if (Objects.equals(problem, finding == null ? null : finding.problem())) {
                 return;
             }
             finding =
-                    gone
-                            ? new Finding(
-                                    "the next required WAL segment %s has been removed from %s"
-                                            .formatted(about.file(), about.source()),
-                                    about.source().archive(),
-                                    time.nanos())
-                            : null;
+                    problem == null
+                            ? null
+                            : new Finding(problem, about.source().archive(), time.nanos());
         }
         changes.notifyListeners();
     }
 
-    public static Diagnosis examine(PostgresInstance instance, Source source, String file) {
+    public static Diagnosis examine(PostgresInstance instance, Source source) {
+        String name = null;
         try {
             ControlFile.Read control = instance.control.recent(ANSWER);
             WalSegment segment =
-                    control == null ? null : WalSegment.parse(file, control.segmentSize());
-            if (segment == null || LocalWal.hasMoreToReplay(instance, segment)) {
-                return new Diagnosis(false, LocalWal.holdsBack(instance), null);
+                    control == null || LocalWal.hasMoreToReplay(instance)
+                            ? null
+                            : LocalWal.needed(instance, control, source.position());
+            if (segment == null) {
+                return new Diagnosis(null, LocalWal.holdsBack(instance), null);
             }
+            name = WalSegment.name(segment.timeline(), segment.start(), segment.size());
             try (RemoteSession connection =
                     RemoteLogin.open(
                             instance, SourceCheck.replication(instance, source.address()))) {
@@ -217,13 +196,12 @@ public final class MissingWalDetector {
                                 (_, _, _) -> {});
             }
             // The source has the segment, so the problem is the slot or is local.
-            return new Diagnosis(
-                    false, false, ServerLog.lastReplicationError(instance.serverLog()));
+            return new Diagnosis(null, false, ServerLog.lastReplicationError(instance.serverLog()));
         } catch (SQLException e) {
-            return new Diagnosis(WalStream.isGone(e), false, Sql.problem(e));
+            return new Diagnosis(WalStream.isGone(e) ? name : null, false, Sql.problem(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new Diagnosis(false, false, null);
+            return new Diagnosis(null, false, null);
         }
     }
 }

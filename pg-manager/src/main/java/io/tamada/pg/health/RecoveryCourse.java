@@ -18,7 +18,7 @@ final class RecoveryCourse {
 
     /// Records a sample of the startup process.
     ///
-    /// @param file the segment that it works on; null if it shows none
+    /// @param file the segment that it works on; null if there is none
     /// @param waitsForWal whether it belongs to a standby, and sleeps
     void sample(long pid, @Nullable String file, boolean waitsForWal) {
         // A standby tries the same segment on several timelines.
@@ -30,7 +30,7 @@ final class RecoveryCourse {
         } else if (pid != process) {
             starts++;
             waits = 0;
-        } else if (file != null && waitsForWal) {
+        } else if (waitsForWal) {
             waits++;
         }
         process = pid;

@@ -216,7 +216,7 @@ enum ServerCondition {
     },
 
     /// The sentence names one commit, so it lasts only while that commit waits. PostgreSQL 9.6 does
-    /// not show this wait.
+    /// not show this wait, and `track_activities = off` hides when it began.
     COMMITS(
             AlarmCode.COMMITS_WAITING,
             "check the disk, the network and the WAL replay of the synchronous standbys") {
@@ -225,9 +225,10 @@ enum ServerCondition {
             return sentences(
                     server,
                     """
-                    SELECT concat('a commit of process ', pid, ' waits for a synchronous standby; its statement began at ', query_start)
-                      FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '2 seconds'
-                     ORDER BY query_start, pid LIMIT 1\
+                    SELECT concat('a commit of process ', pid, ' waits for a synchronous standby; ',
+                        coalesce('its statement began at ' || query_start, 'its transaction ID is ' || backend_xid::text))
+                      FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND coalesce(query_start < now() - interval '2 seconds', true)
+                     ORDER BY query_start, age(backend_xid) DESC, pid LIMIT 1\
                     """);
         }
     },

@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,10 @@ public record OsProcess(long pid, long startTicks) {
 
     private static final Duration POLL = Duration.ofMillis(10);
     private static final String BOOT_ID = readBootId();
+
+    private static final Pattern WATCHED_EVENTS =
+            Pattern.compile("tfd: +\\d+ events: +(\\p{XDigit}{1,8})");
+    private static final int EPOLLOUT = 0x4;
 
     /// Unique per host and boot; empty if the kernel does not provide it.
     public static String bootId() {
@@ -269,6 +275,41 @@ public record OsProcess(long pid, long startTicks) {
         } catch (IOException | SecurityException e) {
             return "";
         }
+    }
+
+    /// Returns the names of its open files, without their directories; null if they cannot be read.
+    public @Nullable List<String> openFileNames() {
+        List<String> descriptors = descriptors();
+        return descriptors == null
+                ? null
+                : descriptors.stream()
+                        .flatMap(number -> Stream.ofNullable(link(pid, "fd/" + number)))
+                        .map(file -> String.valueOf(file.getFileName()))
+                        .toList();
+    }
+
+    /// Whether it waits with `epoll` until it can write, as it does for a socket whose peer has
+    /// stopped reading. Source: proc_pid_fdinfo(5).
+    public boolean waitsToWrite() {
+        for (String number : Objects.requireNonNullElse(descriptors(), List.<String>of())) {
+            try {
+                if (WATCHED_EVENTS
+                        .matcher(Files.readString(entry("fdinfo/" + number)))
+                        .results()
+                        .anyMatch(
+                                events -> (Long.parseLong(events.group(1), 16) & EPOLLOUT) != 0)) {
+                    return true;
+                }
+            } catch (IOException _) {
+                // The file has been closed.
+            }
+        }
+        return false;
+    }
+
+    private @Nullable List<String> descriptors() {
+        String[] numbers = entry("fd").toFile().list();
+        return numbers == null ? null : List.of(numbers);
     }
 
     /// Returns the working directory of a process; null if it cannot be read.

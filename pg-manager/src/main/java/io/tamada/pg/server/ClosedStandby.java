@@ -3,17 +3,18 @@ package io.tamada.pg.server;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.ControlFile;
+import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.WalEnd;
 import io.tamada.pg.storage.WalSegment;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Judges a standby by its files and processes while it refuses connections.
@@ -26,7 +27,6 @@ public final class ClosedStandby {
     private static final Duration OPENS_WITHIN = Duration.ofSeconds(1);
 
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
-    private static final Pattern RECOVERING = Pattern.compile(" recovering ([0-9A-F]{24})");
 
     /// @param end the end of the last complete record
     /// @param replayed a position that replay has reached
@@ -42,6 +42,10 @@ public final class ClosedStandby {
     private record Suspicion(OsProcess startup, long sinceNanos, boolean closed) {}
 
     private final AtomicReference<@Nullable Suspicion> suspicion = new AtomicReference<>();
+    private final WalWait wait = new WalWait();
+
+    /// The last WAL receiver that was seen writing WAL. Between two segments it has no file open.
+    private volatile @Nullable OsProcess streamed;
 
     /// Examines a server that refuses connections.
     ///
@@ -57,9 +61,11 @@ public final class ClosedStandby {
         Suspicion before = suspicion.get();
         Suspicion known = before != null && before.startup().equals(startup) ? before : null;
         boolean closed = known != null && known.closed();
+        boolean waits = wait.isWaiting(startup);
+        OsProcess receiver = ServerProcesses.listedReceiver(instance);
         Wal wal =
-                closed || waits(startup) || ServerProcesses.listedReceiver(instance) != null
-                        ? read(instance, startup)
+                closed || waits || receiver != null
+                        ? read(instance, startup, waits, streaming(receiver))
                         : null;
         if (closed) {
             return wal;
@@ -82,17 +88,27 @@ public final class ClosedStandby {
                 throw e;
             }
             OsProcess startup = ServerProcesses.listedStartup(instance);
-            Wal wal = startup == null ? null : read(instance, startup);
+            Wal wal = startup == null ? null : read(instance, startup, false, null);
             return wal == null ? Lsn.ZERO : wal.end();
         }
     }
 
-    private static boolean waits(OsProcess startup) {
-        return startup.isSleeping() && startup.listedChildren().isEmpty();
+    private @Nullable OsProcess streaming(@Nullable OsProcess receiver) {
+        if (receiver == null || (!receiver.equals(streamed) && OpenWal.segment(receiver) == null)) {
+            return null;
+        }
+        streamed = receiver;
+        return receiver;
     }
 
     /// Returns null unless the WAL reaches a consistent state.
-    private static @Nullable Wal read(PostgresInstance instance, OsProcess startup)
+    ///
+    /// @param waits whether replay has reached the end of the WAL
+    private static @Nullable Wal read(
+            PostgresInstance instance,
+            OsProcess startup,
+            boolean waits,
+            @Nullable OsProcess receiver)
             throws InterruptedException {
         ControlFile.Read read = instance.control.recent(CONTROL_WAIT);
         Lsn consistent = read == null ? null : read.control().minRecoveryEnd();
@@ -103,24 +119,16 @@ public final class ClosedStandby {
                         .isZero()) {
             return null;
         }
-        Matcher title = RECOVERING.matcher(startup.title());
-        WalSegment current =
-                title.find() ? WalSegment.parse(title.group(1), read.segmentSize()) : null;
-        Timeline timeline = read.control().latestTimeline();
-        Lsn replayed = consistent;
-        if (current != null && !current.timeline().isBefore(timeline)) {
-            timeline = current.timeline();
-            replayed = Lsn.max(consistent, current.start());
-        }
-        OsProcess receiver = ServerProcesses.listedReceiver(instance);
+        String open = OpenWal.segment(startup);
+        WalSegment current = open == null ? null : WalSegment.parse(open, read.segmentSize());
+        Lsn replayed = current == null ? consistent : Lsn.max(consistent, current.start());
         try {
-            Lsn end =
-                    new WalEnd(
-                                    instance.data.walDirectory(),
-                                    timeline,
-                                    read.segmentSize(),
-                                    read.pageSize())
-                            .after(replayed);
+            Timeline timeline = newestWithWal(instance, read);
+            Lsn end = endOnLater(instance, read, timeline, consistent);
+            if (end == null) {
+                timeline = read.control().latestTimeline();
+                end = end(instance, read, timeline, consistent);
+            }
             if (end == null || end.isBefore(consistent)) {
                 return null;
             }
@@ -128,10 +136,46 @@ public final class ClosedStandby {
                     read.control(),
                     timeline,
                     end,
-                    waits(startup) || replayed.isAfter(end) ? end : replayed,
-                    receiver != null && receiver.title().contains("streaming") ? receiver : null);
+                    waits || replayed.isAfter(end) ? end : replayed,
+                    receiver);
         } catch (IOException _) {
             return null;
         }
+    }
+
+    private static Timeline newestWithWal(PostgresInstance instance, ControlFile.Read read)
+            throws IOException {
+        return DataDirectory.names(instance.data.walDirectory(), _ -> true).stream()
+                .flatMap(name -> Stream.ofNullable(WalSegment.parse(name, read.segmentSize())))
+                .map(WalSegment::timeline)
+                .reduce(read.control().latestTimeline(), (a, b) -> a.isBefore(b) ? b : a);
+    }
+
+    /// The control file shows a timeline switch only after the next write of a page. But a standby
+    /// gets WAL of a later timeline only when it has replayed all WAL before it.
+    ///
+    /// @return null unless the standby has WAL of that timeline, and it continues the control
+    ///   file's
+    private static @Nullable Lsn endOnLater(
+            PostgresInstance instance, ControlFile.Read read, Timeline later, Lsn consistent)
+            throws IOException {
+        Timeline own = read.control().latestTimeline();
+        TimelineHistory history = own.isBefore(later) ? instance.data.history(later) : null;
+        if (history == null
+                || history.switches().stream()
+                        .noneMatch(fork ->
+                                fork.parent().equals(own) && !fork.at().isBefore(consistent))) {
+            return null;
+        }
+        Lsn end = end(instance, read, later, history.last().at());
+        return end != null && end.isAfter(history.last().at()) ? end : null;
+    }
+
+    private static @Nullable Lsn end(
+            PostgresInstance instance, ControlFile.Read read, Timeline timeline, Lsn known)
+            throws IOException {
+        return new WalEnd(
+                        instance.data.walDirectory(), timeline, read.segmentSize(), read.pageSize())
+                .after(known);
     }
 }

@@ -10,19 +10,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the children of a postmaster by their process titles.
+///
+/// A title always has the kind of the process, and a backend's has its user, database and client.
+/// The activity after that is missing with `update_process_title = off`, so its absence proves
+/// nothing.
 public final class ServerProcesses {
 
     private static final Pattern STARTUP = Pattern.compile(": startup( |$)");
     private static final Pattern CHECKPOINTER = Pattern.compile(": checkpointer( |$)");
     private static final Pattern ARCHIVER = Pattern.compile(": archiver( |$)");
-    private static final Pattern IDLE_RECEIVER = Pattern.compile(": wal ?receiver(?!.*streaming)");
     private static final Pattern RECEIVER = Pattern.compile(": wal ?receiver");
     private static final Pattern BYSTANDER =
             Pattern.compile(": (logger|syslogger|archiver|stats collector)( |$)");
     private static final Pattern SENDER = Pattern.compile(": wal ?sender ");
 
-    /// Matches the word after the client address in a backend's title.
-    private static final Pattern CLIENT_STATE = Pattern.compile("(?:\\[local]|\\(\\d+\\)) +(\\S+)");
+    /// Matches the word after the client address in a backend's title, which may be empty.
+    private static final Pattern CLIENT_STATE = Pattern.compile("(?:\\[local]|\\(\\d+\\)) *(\\S*)");
 
     private ServerProcesses() {}
 
@@ -36,18 +39,25 @@ public final class ServerProcesses {
         return listed(instance, STARTUP);
     }
 
+    /// The same for a postmaster that is already known.
+    public static @Nullable OsProcess listedStartup(OsProcess postmaster) {
+        return listed(postmaster, STARTUP);
+    }
+
     static @Nullable OsProcess listedReceiver(PostgresInstance instance) {
         return listed(instance, RECEIVER);
     }
 
     private static @Nullable OsProcess listed(PostgresInstance instance, Pattern title) {
         Postmaster.Running running = instance.postmaster.find();
-        return running == null
-                ? null
-                : running.process().listedChildren().stream()
-                        .filter(child -> title.matcher(child.title()).find())
-                        .findFirst()
-                        .orElse(null);
+        return running == null ? null : listed(running.process(), title);
+    }
+
+    private static @Nullable OsProcess listed(OsProcess postmaster, Pattern title) {
+        return postmaster.listedChildren().stream()
+                .filter(child -> title.matcher(child.title()).find())
+                .findFirst()
+                .orElse(null);
     }
 
     public static List<OsProcess> checkpointer(PostgresInstance instance) {
@@ -58,9 +68,9 @@ public final class ServerProcesses {
         return matching(instance, ARCHIVER);
     }
 
-    /// Whether there is a WAL receiver that has not begun to stream.
+    /// Whether there is a WAL receiver that is not writing WAL.
     public static boolean hasIdleReceiver(PostgresInstance instance) {
-        return !matching(instance, IDLE_RECEIVER).isEmpty();
+        return matching(instance, RECEIVER).stream().anyMatch(OpenWal::hasNone);
     }
 
     public static List<OsProcess> senders(PostgresInstance instance) {
@@ -84,16 +94,19 @@ public final class ServerProcesses {
         return all;
     }
 
-    /// Whether this is the backend of a client that is being authenticated, or waits for a lock
+    /// Whether this may be the backend of a client that is being authenticated, or waits for a lock
     /// before its session begins.
     public static boolean isLoginWaiting(OsProcess process) {
-        return clientState(process).equals("authentication") || isLoginLockedOut(process);
+        String state = clientState(process);
+        return "".equals(state) || "authentication".equals(state) || isLoginLockedOut(process);
     }
 
-    /// Whether this is the backend of a client that waits for a lock before its session begins.
+    /// Whether this is known to be the backend of a client that waits for a lock before its session
+    /// begins.
     public static boolean isLoginLockedOut(OsProcess process) {
-        return Set.of("authentication", "startup").contains(clientState(process))
-                && process.title().strip().endsWith(" waiting");
+        String state = clientState(process);
+        return ("authentication".equals(state) || "startup".equals(state))
+                && process.title().endsWith(" waiting");
     }
 
     /// Returns the processes for which a shutdown waits from its start. The postmaster and the
@@ -107,15 +120,17 @@ public final class ServerProcesses {
                         .toList();
     }
 
-    /// Whether this is the backend of a client or a standby that has logged in.
+    /// Whether this may be the backend of a client or a standby that has logged in.
     public static boolean isSession(OsProcess process) {
-        return !Set.of("", "authentication", "startup", "initializing")
-                .contains(clientState(process));
+        String state = clientState(process);
+        return state != null
+                && !Set.of("authentication", "startup", "initializing").contains(state);
     }
 
-    private static String clientState(OsProcess process) {
+    /// Returns null if the process has no client, and an empty text if it shows no activity.
+    private static @Nullable String clientState(OsProcess process) {
         Matcher m = CLIENT_STATE.matcher(process.title());
-        return m.find() ? m.group(1) : "";
+        return m.find() ? m.group(1) : null;
     }
 
     private static List<OsProcess> matching(PostgresInstance instance, Pattern title) {

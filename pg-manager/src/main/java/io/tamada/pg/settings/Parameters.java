@@ -144,6 +144,15 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
         p.put("listen_addresses", settings.listen.host());
         p.put("port", settings.listen.port());
         p.put("cluster_name", settings.scope);
+        if (!version.atLeast(140_000)) {
+            // Without it these versions show no wait events, by which replay and commits are
+            // judged.
+            String given = p.put("track_activities", "on");
+            if (given != null && !Values.bool(given).orElse(false)) {
+                problems.add(
+                        "postgresql.parameters.track_activities: the agent needs it before PostgreSQL 14: using on");
+            }
+        }
         boolean modern = version.atLeast(90_600);
         p.compute(
                 "wal_level",

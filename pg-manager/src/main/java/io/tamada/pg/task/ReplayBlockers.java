@@ -47,6 +47,10 @@ public final class ReplayBlockers {
               WHERE held.granted AND NOT wanted.granted)\
             """;
 
+    /// With `track_activities = off`, `xact_start` is null.
+    private static final String IN_TRANSACTION =
+            "pid IN (SELECT pid FROM pg_locks WHERE locktype = 'virtualxid' AND granted)";
+
     /// The record at which replay waits.
     ///
     /// @param ending the process IDs of the sessions that were last told to end, with commas
@@ -88,7 +92,7 @@ public final class ReplayBlockers {
         String ending = terminate(instance, now, known, Long.MAX_VALUE);
         long guesses = now.guesses();
         if (ending == null && now.until().hasPassed() && hasLooked(instance)) {
-            ending = terminate(instance, now, "xact_start IS NOT NULL", guesses);
+            ending = terminate(instance, now, IN_TRANSACTION, guesses);
             guesses = Math.min(guesses * 2, Integer.MAX_VALUE);
         }
         wait =
@@ -126,7 +130,7 @@ public final class ReplayBlockers {
                 """
                 SELECT string_agg(pid::text, ',') FILTER (WHERE pg_terminate_backend(pid)) FROM (SELECT pid FROM pg_stat_activity
                   WHERE backend_type = 'client backend' AND pid <> pg_backend_pid() AND pg_last_wal_replay_lsn() = '%s' AND %s AND (%s)
-                  ORDER BY pid IN (SELECT pid FROM pg_locks WHERE locktype = 'relation') DESC, xact_start LIMIT %s) chosen\
+                  ORDER BY pid IN (SELECT pid FROM pg_locks WHERE locktype = 'relation') DESC, xact_start, age(backend_xmin) DESC NULLS LAST LIMIT %s) chosen\
                 """
                         .formatted(
                                 at.position(),

@@ -1,6 +1,5 @@
 package io.tamada.pg.task;
 
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -24,8 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Monitors a fast shutdown, which may take any time while it makes progress. If it stalls, the WAL
@@ -48,9 +45,12 @@ final class ShutdownWatch {
     /// fast shutdown for a minute. It has nothing to flush.
     private static final Duration IDLE_RECEIVER = Duration.ofSeconds(2);
 
+    /// A sender whose socket is full needs a second signal: after the first it waits to send its
+    /// error message.
+    private static final Duration SIGNAL_INTERVAL = Duration.ofMillis(500);
+
     private static final Duration STALL_MAX = Duration.ofSeconds(30);
     private static final Duration ASK = Duration.ofMillis(500);
-    private static final Pattern SENT = Pattern.compile(" streaming ([0-9A-F]+/[0-9A-F]+)");
 
     private final PostgresInstance instance;
     private final Map<Long, String> logicalSlots;
@@ -65,9 +65,8 @@ final class ShutdownWatch {
     private final Set<String> disconnected = new TreeSet<>();
     private @Nullable List<OsProcess> lastAwaited;
     private @Nullable Deadline receiverUntil;
-    private boolean consumersTerminated;
-    private boolean blockersTerminated;
-    private boolean allTerminated;
+    private final Set<OsProcess> terminated = new HashSet<>();
+    private Deadline nextTermination;
     private @Nullable Deadline archiverUntil;
     private boolean archiverHandled;
 
@@ -79,6 +78,7 @@ final class ShutdownWatch {
                 how.successor() == ServerStop.Successor.SITE ? stallLimit(instance) : Duration.ZERO;
         this.instance = instance;
         receiverUntil = Deadline.after(time, IDLE_RECEIVER);
+        nextTermination = Deadline.after(time, Duration.ZERO);
         logicalSlots = logicalSlots(instance);
 
         meter = ProgressMeter.ofDisk(time, this::awaited);
@@ -142,21 +142,12 @@ final class ShutdownWatch {
                 return false;
             }
         }
-        if (!consumersTerminated && meter.hasStalledFor(BEFORE_CHECKPOINT)) {
-            consumersTerminated = true;
-            ServerProcesses.senders(instance).stream()
-                    .filter(s -> logicalSlots.containsKey(s.pid()))
+        if (nextTermination.hasPassed() && meter.hasStalledFor(BEFORE_CHECKPOINT)) {
+            nextTermination = Deadline.after(time, SIGNAL_INTERVAL);
+            List<OsProcess> senders = ServerProcesses.senders(instance);
+            senders.stream().filter(this::isLogical).forEach(this::terminate);
+            blockers(senders.stream().filter(s -> !isLogical(s)).toList(), checkpointWritten)
                     .forEach(this::terminate);
-        }
-        if (!blockersTerminated && meter.hasStalledFor(BEFORE_CHECKPOINT.plus(senderGrace))) {
-            blockersTerminated = true;
-            blockers(ServerProcesses.senders(instance)).forEach(this::terminate);
-        }
-        if (checkpointWritten
-                && !allTerminated
-                && meter.hasStalledFor(AFTER_CHECKPOINT.plus(senderGrace))) {
-            allTerminated = true;
-            ServerProcesses.senders(instance).forEach(this::terminate);
         }
         return !meter.hasStalledFor(stallLimit(instance).plus(senderGrace));
     }
@@ -194,28 +185,31 @@ final class ShutdownWatch {
         }
     }
 
-    /// No more WAL is written, so the senders of healthy standbys all show the same, highest
-    /// position.
-    private List<OsProcess> blockers(List<OsProcess> senders) {
-        Map<OsProcess, Lsn> sent = new HashMap<>();
-        senders.forEach(sender -> sent.put(sender, sent(sender)));
-        Lsn highest = sent.values().stream().reduce(Lsn.ZERO, Lsn::max);
-        return senders.stream()
-                .filter(s -> !logicalSlots.containsKey(s.pid()) && !highest.equals(sent.get(s)))
-                .toList();
+    private boolean isLogical(OsProcess sender) {
+        return logicalSlots.containsKey(sender.pid());
     }
 
-    private static Lsn sent(OsProcess sender) {
-        Matcher m = SENT.matcher(sender.title());
-        return m.find() ? Lsn.parse(m.group(1)) : Lsn.ZERO;
+    /// Returns the senders to standbys whose time is up. Those whose standbys have stopped reading
+    /// come first, unless that is true of all: then no standby would have the end of the WAL.
+    private List<OsProcess> blockers(List<OsProcess> senders, boolean checkpointWritten) {
+        List<OsProcess> unread = senders.stream().filter(OsProcess::waitsToWrite).toList();
+        if (meter.hasStalledFor(AFTER_CHECKPOINT.plus(senderGrace))) {
+            return checkpointWritten ? senders : unread;
+        }
+        return unread.size() < senders.size()
+                        && meter.hasStalledFor(BEFORE_CHECKPOINT.plus(senderGrace))
+                ? unread
+                : List.of();
     }
 
     private void terminate(OsProcess sender) {
         String slot = logicalSlots.get(sender.pid());
-        LOG.log(
-                System.Logger.Level.WARNING,
-                "The shutdown is making no progress: terminating {0}",
-                slot == null ? sender.title() : "the WAL sender of logical slot " + slot);
+        if (terminated.add(sender)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "The shutdown is making no progress: terminating {0}",
+                    slot == null ? sender.title() : "the WAL sender of logical slot " + slot);
+        }
         if (sender.signal(Signal.TERM) && slot != null) {
             disconnected.add(slot);
         }
