@@ -79,7 +79,7 @@ public final class LeaderHistory {
                             .toList();
             if (!theirs.systemId().equals(control.control().systemId().value())
                     || forks.isEmpty()
-                    || !forks.getFirst().at().isAfter(control.control().checkpoint())) {
+                    || TargetTimeline.hasPassed(control.control(), forks.getFirst().at())) {
                 return;
             }
             for (int timeline = own.value() + 1;

@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps a standby on the cluster's timelines.
 ///
@@ -96,8 +95,7 @@ public final class TargetTimeline {
             return recovery.with(SETTING, Integer.toString(pinned));
         }
         HistoryFiles files = new HistoryFiles(instance.data);
-        // Received WAL is never ignored: the DCS may be older than the data.
-        int own = Math.max(control.latestTimeline().value(), files.newestWithWal());
+        int own = ownTimeline(files, control);
         if (own > 1 && !files.exists(own)) {
             // Without that file the server would take its timeline for one without ancestors.
             new RestoreGate(instance.data).open();
@@ -108,7 +106,8 @@ public final class TargetTimeline {
                 own,
                 instance.data.hasBackupLabel() ? RESTORE_TIMEOUT : RESTORE_BEFORE_START);
         considered = files.newest(own);
-        passed = hasPassedFork(control, own, files.forkOf(considered, own)) ? considered : 0;
+        Lsn fork = own == control.latestTimeline().value() ? files.forkOf(considered, own) : null;
+        passed = fork != null && hasPassed(control, fork) ? considered : 0;
         if (passed != 0) {
             // PostgreSQL would refuse to start, and nobody could read what only this member has.
             return recovery.with(SETTING, Integer.toString(own));
@@ -124,12 +123,20 @@ public final class TargetTimeline {
         return recovery.with(SETTING, target);
     }
 
-    private static boolean hasPassedFork(ControlData control, int own, @Nullable Lsn fork) {
+    /// Received WAL is never ignored, because the DCS may be older than the data. But it must
+    /// continue the data: a rewind can leave a segment of the timeline that it has abandoned.
+    private static int ownTimeline(HistoryFiles files, ControlData control) throws IOException {
+        int replayed = control.latestTimeline().value();
+        int received = files.newestWithWal();
+        Lsn fork = files.forkOf(received, replayed);
+        return fork != null && !hasPassed(control, fork) ? received : replayed;
+    }
+
+    /// Whether the data cannot follow a timeline that leaves its own at this position. Rewound data
+    /// has an early checkpoint, but is consistent only at its minimum recovery point.
+    static boolean hasPassed(ControlData control, Lsn fork) {
         Lsn replayed = control.minRecoveryEnd();
-        return fork != null
-                && control.latestTimeline().value() == own
-                && (!control.checkpoint().isBefore(fork)
-                        || (replayed != null && replayed.isAfter(fork)));
+        return !control.checkpoint().isBefore(fork) || (replayed != null && replayed.isAfter(fork));
     }
 
     /// Prepares a standby for its promotion if it has the history file of a lost primary, but not
