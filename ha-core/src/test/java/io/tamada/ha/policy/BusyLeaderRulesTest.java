@@ -12,6 +12,7 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.policy.standby.Upstreams;
@@ -148,6 +149,14 @@ class BusyLeaderRulesTest {
                 .ends(Rule.START_TO_PROMOTE)
                 .because("b would have no synchronous standby");
         strict().starting(false, Duration.ofSeconds(1)).turn().holds(Rule.NO_SUCCESSOR);
+    }
+
+    @Test
+    void a_member_with_a_full_disk_would_not_be_that_standby() {
+        strict().peer("c", standbyAt(1000).obstacle(PromotionObstacle.STORAGE))
+                .down(ControlData.State.IN_PRODUCTION)
+                .turn()
+                .ends(Rule.START_TO_PROMOTE);
     }
 
     @Test

@@ -5,12 +5,16 @@ import static io.tamada.ha.policy.Given.sender;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -69,6 +73,36 @@ class LateStandbyRulesTest {
         Given a = pair();
         changesNothing(a.primary(1, 1000, "ANY 1 (b)", streams("b", 1000)).turn());
         goesOnAlone(a.primary(1, 1000, "ANY 1 (b)").turn());
+    }
+
+    @Test
+    void a_standby_that_reports_why_it_cannot_stream_is_not_waited_for() {
+        for (AlarmCode code :
+                List.of(
+                        AlarmCode.STORAGE_FAULT,
+                        AlarmCode.DATA_DIVERGED,
+                        AlarmCode.DATA_ON_LATER_TIMELINE)) {
+            Given a = pair();
+            changesNothing(a.primary(1, 1000, "ANY 1 (b)", streams("b", 1000)).turn());
+            goesOnAlone(reporting(a, code).primary(1, 1000, "ANY 1 (b)").turn());
+            goesOnAlone(reporting(pair(), code).primary(1, 1000, "ANY 1 (b)").turn());
+        }
+    }
+
+    @Test
+    void an_alarm_that_does_not_prevent_streaming_does_not_end_the_wait() {
+        changesNothing(reporting(pair(), AlarmCode.NO_LEADER).primary(1, 1000, "ANY 1 (b)").turn());
+    }
+
+    /// The server of `b` runs without a stream, and its agent has this alarm.
+    private static Given reporting(Given a, AlarmCode code) {
+        Map<String, Object> extra =
+                Map.of(
+                        MemberStatus.SOFTWARE,
+                        "tamada",
+                        MemberStatus.ALARMS,
+                        List.of(code.problem("problem", "remedy").since(null).document()));
+        return a.member("b", m -> m.replicationState(null).extra(ConfigDocument.of(extra)));
     }
 
     @Test

@@ -138,6 +138,7 @@ public final class SuccessionRules {
     private static boolean couldConfirm(DecisionContext d, ClusterView view, MemberStatus member) {
         return d.answerOf(member.name()) instanceof PeerAnswer.Answered a
                 && Eligibility.vouches(a)
+                && AbsentStandbys.canStoreWal(a)
                 && AbsentStandbys.mayBeSynchronous(d, view, member)
                 && Eligibility.of(view, d.seen.settings())
                                 .first(member.name(), a, Set.of(Reason.LAG, Reason.DIVERGED))

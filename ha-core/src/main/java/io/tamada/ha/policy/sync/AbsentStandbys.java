@@ -7,6 +7,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.agent.AgentState;
 import io.tamada.ha.policy.election.LeaderProbe;
@@ -25,6 +26,13 @@ public final class AbsentStandbys {
 
     /// How long commits wait for a standby that is alive but does not stream.
     private static final Duration RECONNECTION = Duration.ofSeconds(15);
+
+    /// The alarms of a running standby that will not stream until it is repaired.
+    private static final Set<AlarmCode> CANNOT_STREAM =
+            Set.of(
+                    AlarmCode.STORAGE_FAULT,
+                    AlarmCode.DATA_DIVERGED,
+                    AlarmCode.DATA_ON_LATER_TIMELINE);
 
     private AbsentStandbys() {}
 
@@ -108,11 +116,17 @@ public final class AbsentStandbys {
             return false;
         }
         if (member == null) {
-            return d.answerOf(name) instanceof PeerAnswer.Answered
-                    || (AgentState.keysMayReturn(d) && !LeaderProbe.wasLost(d, name));
+            return d.answerOf(name) instanceof PeerAnswer.Answered a
+                    ? canStoreWal(a)
+                    : AgentState.keysMayReturn(d) && !LeaderProbe.wasLost(d, name);
         }
         return couldAcknowledge(d, view, member)
                 && (ended == null ? isAboutToRun(d, member) : hasOutlivedStream(d, member));
+    }
+
+    /// Whether the member reports no full or faulty storage.
+    public static boolean canStoreWal(PeerAnswer.Answered answer) {
+        return !answer.obstacles().contains(PromotionObstacle.STORAGE);
     }
 
     /// The key of a lost host still says that it streams.
@@ -149,7 +163,8 @@ public final class AbsentStandbys {
             DecisionContext d, ClusterView view, MemberStatus member) {
         return mayBeSynchronous(d, view, member)
                 && !member.lacksWal()
-                && member.alarms().stream().noneMatch(alarm -> alarm.is(AlarmCode.DATA_DIVERGED))
+                && member.alarms().stream()
+                        .noneMatch(alarm -> CANNOT_STREAM.stream().anyMatch(alarm::is))
                 && !d.seen.data().lineage().excludes(member.lineage(), member.position());
     }
 
