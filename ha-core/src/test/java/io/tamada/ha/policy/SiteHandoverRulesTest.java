@@ -5,7 +5,10 @@ import static io.tamada.ha.policy.Given.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.leader.SiteHandover;
 import io.tamada.ha.policy.recovery.RewindState;
@@ -80,5 +83,31 @@ class SiteHandoverRulesTest {
                         .never(Rule.REWIND);
 
         kept.after().standbyCluster().turn().ends(Rule.REWIND);
+    }
+
+    /// A follower on timeline 2 whose data has diverged from the other site's.
+    private static Given follower(MemberRole leader, int leadersTimeline) {
+        return given().standbyCluster()
+                .member("b", m -> m.role(leader).timeline(Timeline.of(leadersTimeline)))
+                .postgres(standby(2, 1000, Given.upstreamOf("b"), null))
+                .rewind(new RewindState.Check())
+                .compared(new Divergence.Diverged("ahead"));
+    }
+
+    @Test
+    void a_follower_that_sees_the_demotion_before_the_primary_does_is_not_rewound() {
+        follower(MemberRole.PRIMARY, 2).turn().never(Rule.REWIND);
+        follower(MemberRole.PRIMARY, 3).turn().never(Rule.REWIND);
+    }
+
+    @Test
+    void a_follower_is_rewound_only_after_its_leader() {
+        follower(MemberRole.STANDBY_LEADER, 2).turn().never(Rule.REWIND);
+        follower(MemberRole.STANDBY_LEADER, 2)
+                .member("b", m -> m.state(PostgresState.STOPPED).timeline(null))
+                .turn()
+                .never(Rule.REWIND);
+        follower(MemberRole.STANDBY_LEADER, 1).turn().ends(Rule.REWIND);
+        follower(MemberRole.STANDBY_LEADER, 3).turn().ends(Rule.REWIND);
     }
 }

@@ -153,6 +153,9 @@ public final class RewindRules {
             return sameNumberedBranch(d, source, reason);
         }
         if (Problems.canRewind(d.seen)) {
+            if (leaderGoesFirst(d, view)) {
+                return d.pass("not rewinding before the leader follows the source: " + reason);
+            }
             String problem = d.seen.failureOf(PostgresTask.Rewind.class);
             if (problem != null) {
                 return d.hold(Rule.REWIND_FAILED, problem);
@@ -168,6 +171,21 @@ public final class RewindRules {
         }
         alarm(d);
         return null;
+    }
+
+    /// A member of a standby cluster is rewound to the source, but streams from its leader. It
+    /// therefore waits until that leader has left the abandoned timeline. This also covers a
+    /// demotion from its first instant, before the primary has recorded the [SiteHandover].
+    private static boolean leaderGoesFirst(DecisionContext d, ClusterView view) {
+        MemberStatus leader = view.leaderMember();
+        if (!d.standbyCluster() || !d.anotherLeads(view)) {
+            return false;
+        }
+        return leader == null
+                || leader.isPrimary()
+                || !leader.isRunning()
+                || (leader.timeline() != null
+                        && leader.timeline().equals(d.seen.postgres().timeline()));
     }
 
     /// PostgreSQL compares timelines by number. It would neither rewind nor refuse to stream, and
