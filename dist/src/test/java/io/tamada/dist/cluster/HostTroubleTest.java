@@ -52,7 +52,7 @@ class HostTroubleTest {
     }
 
     @Test
-    void aLeaderThatCannotReadItsControlFileSaysWhyAndKeepsItsLease() throws Exception {
+    void aLeaderThatCannotReadItsControlFileSaysWhyAndServesAgainWhenItCan() throws Exception {
         Path blocked = folder.resolve("blocked");
         Path program =
                 Files.writeString(
@@ -79,9 +79,7 @@ class HostTroubleTest {
         Files.delete(blocked);
 
         Eventually.await("it serves again", Cluster.TIMEOUT, leader::isPrimary);
-        assertThat(leader.log())
-                .contains("cannot allocate memory")
-                .doesNotContain("released the leader key", "reinit");
+        assertThat(leader.log()).contains("cannot allocate memory").doesNotContain("reinit");
     }
 
     @Test

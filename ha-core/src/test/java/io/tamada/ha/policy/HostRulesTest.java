@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.recovery.Problems;
@@ -37,18 +38,46 @@ class HostRulesTest {
     }
 
     @Test
-    void after_primary_start_timeout_it_hands_over() {
-        unreadLeader().hostFault(TOO_LONG).turn().passes(Rule.RELEASE_HOST_FAULT);
-    }
-
-    @Test
-    void without_a_successor_it_keeps_trying() {
+    void a_short_primary_start_timeout_hands_over_only_to_a_successor() {
+        unreadLeader()
+                .config("primary_start_timeout", 0)
+                .hostFault(BRIEFLY)
+                .turn()
+                .passes(Rule.RELEASE_HOST_FAULT);
         given().iLead()
+                .config("primary_start_timeout", 0)
                 .down((ControlData) null)
-                .hostFault(TOO_LONG)
+                .hostFault(BRIEFLY)
                 .turn()
                 .never(Rule.RELEASE_HOST_FAULT)
                 .holds(Rule.WAIT_FOR_HOST);
+    }
+
+    @Test
+    void a_leader_that_cannot_read_its_control_file_gives_up_the_key_after_thirty_seconds() {
+        for (Given leader :
+                List.of(
+                        unreadLeader(),
+                        given().iLead().down((ControlData) null),
+                        switchingOver(),
+                        switchingOver().paused())) {
+            leader.hostFault(Duration.ofSeconds(29)).turn().never(Rule.RELEASE_HOST_FAULT);
+            leader.hostFault(Duration.ofSeconds(30)).turn().passes(Rule.RELEASE_HOST_FAULT);
+        }
+    }
+
+    private static Given switchingOver() {
+        return unreadLeader()
+                .switchover("a", "b")
+                .steppingDown(SteppingDown.Why.SWITCHOVER, "b", BRIEFLY, false);
+    }
+
+    @Test
+    void the_candidate_of_that_switchover_needs_the_wal_that_another_standby_has() {
+        Turn turn = switchingOver().peer("c", standbyAt(1200)).hostFault(TOO_LONG).turn();
+
+        assertThat(turn.coordinated(Rule.RELEASE_HOST_FAULT))
+                .isEqualTo(new CoordinationStep.Release(Lsn.of(1200)));
     }
 
     @Test

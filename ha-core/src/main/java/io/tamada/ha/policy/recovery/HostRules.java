@@ -4,6 +4,9 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.HostFault;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
@@ -12,10 +15,11 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.leader.SuccessionRules;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for a stopped server that the agent cannot examine or start because of a [HostFault].
-/// Nothing is known to be wrong with the data, so a leader has as long as for any slow start.
+/// Nothing is known to be wrong with the data, so a leader has time to get over the fault.
 public final class HostRules {
     private static final AlarmCode HOST_FAULT = AlarmCode.critical("host_fault");
     private static final Duration SOON = Duration.ofMillis(500);
@@ -23,12 +27,20 @@ public final class HostRules {
     /// A program is often slow for a moment, as after a crash.
     private static final Duration LASTING = Duration.ofSeconds(10);
 
+    /// The timeout of `pg_controldata`, after which it is not merely slow.
+    private static final Duration UNREADABLE_MAX = Duration.ofSeconds(30);
+
     private HostRules() {}
 
-    /// Waits until the control file can be read.
+    /// Waits until the control file can be read. Without it a leader can neither start its server
+    /// nor act on a request, so it gives up the key even if no successor is in sight.
     public static Decision await(DecisionContext d, ClusterView view, HostFault fault) {
+        boolean givesUp =
+                d.mayRelease(Rule.RELEASE_HOST_FAULT)
+                        && fault.elapsed().compareTo(UNREADABLE_MAX) >= 0;
         return d.first(
                 () -> handOver(d, view, fault),
+                () -> givesUp ? release(d, view, fault) : null,
                 () -> d.holdFor(SOON, Rule.WAIT_FOR_HOST, fault.problem()));
     }
 
@@ -47,13 +59,29 @@ public final class HostRules {
         }
         return switch (SuccessionRules.anyNear(d, view)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ -> {
-                SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);
-                yield SteppingDown.release(d, Rule.RELEASE_HOST_FAULT, null, fault.problem());
-            }
+            case SuccessionRules.Answer.Yes _ -> release(d, view, fault);
             case SuccessionRules.Answer.No(String reason) ->
                     d.pass("no member can take over: " + reason);
         };
+    }
+
+    /// The end of the local WAL is unknown, so this publishes the most that a standby has. The
+    /// candidate of a switchover skips the comparison with the others if it has that position.
+    private static Decision release(DecisionContext d, ClusterView view, HostFault fault) {
+        Lsn sent = null;
+        switch (SuccessionRules.anyNear(d, view)) {
+            case SuccessionRules.Answer.Ask(Decision question) -> {
+                return question;
+            }
+            case SuccessionRules.Answer.Yes(List<MemberName> best) -> {
+                if (d.answerOf(best.getFirst()) instanceof PeerAnswer.Answered a) {
+                    sent = Lsn.max(a.position(), view.status().optime());
+                }
+            }
+            case SuccessionRules.Answer.No(String reason) -> d.because(reason);
+        }
+        SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);
+        return SteppingDown.release(d, Rule.RELEASE_HOST_FAULT, sent, fault.problem());
     }
 
     /// Whether it depends on the end of the WAL who may lead next.
