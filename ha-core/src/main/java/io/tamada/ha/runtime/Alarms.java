@@ -9,6 +9,7 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.agent.Waits;
+import io.tamada.ha.policy.election.AbandonedWal;
 import io.tamada.ha.policy.recovery.ConnectionRules;
 import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.policy.recovery.TimelineGaps;
@@ -89,6 +90,7 @@ final class Alarms {
         add(all, explained ? null : Waits.problem(seen, step));
         add(all, StarvedStandby.problem(seen, step.memory()));
         add(all, TimelineGaps.problem(seen));
+        add(all, AbandonedWal.problem(seen, step.memory()));
         Map<AlarmCode, Instant> before = since;
         since = new HashMap<>();
         List<Alarm> alarms = new ArrayList<>();

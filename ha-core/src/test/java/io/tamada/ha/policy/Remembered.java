@@ -140,7 +140,8 @@ final class Remembered {
                         wonRequest,
                         from.election().wonAfter(),
                         noRaceUntilNanos,
-                        from.election().gaveWayNanos()),
+                        from.election().gaveWayNanos(),
+                        from.election().abandoned()),
                 new LeaseState(
                         from.lease().trustedNanos(),
                         from.lease().doubtedNanos(),

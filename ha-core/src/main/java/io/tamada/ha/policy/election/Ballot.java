@@ -32,10 +32,21 @@ public final class Ballot {
     /// The circumstances of an election.
     ///
     /// @param overdue whether it has lasted one ttl, which ends every preference
+    /// @param abandonsWal whether the longer wait for a member that is far ahead has ended too
     /// @param lastLeader the last holder of the leader key; null if unknown
     /// @param request the switchover or failover that is due; null for none
     public record Race(
-            boolean overdue, @Nullable MemberName lastLeader, @Nullable FailoverRequest request) {}
+            boolean overdue,
+            boolean abandonsWal,
+            @Nullable MemberName lastLeader,
+            @Nullable FailoverRequest request) {
+
+        /// Creates a race in which no wait has ended, or every wait has.
+        public Race(
+                boolean over, @Nullable MemberName lastLeader, @Nullable FailoverRequest request) {
+            this(over, over, lastLeader, request);
+        }
+    }
 
     /// The outcome of a ballot.
     public sealed interface Result {}
@@ -168,7 +179,7 @@ public final class Ballot {
     private List<Contender> best() {
         List<Contender> left =
                 all.stream()
-                        .filter(c -> race.overdue() ? c.isCandidate() : c.mayBecomeCandidate())
+                        .filter(c -> c.isCandidate() || isAwaited(c))
                         .filter(quorum::confirms)
                         .toList();
         Comparator<Contender> order = Ranking.of(left, rules.view(), race);
@@ -179,6 +190,35 @@ public final class Ballot {
                                         order.compare(other, c) < 0 && !yieldsTo(other, c)))
                 .sorted(order)
                 .toList();
+    }
+
+    /// Whether a member that is not ready keeps its place in the order.
+    private boolean isAwaited(Contender member) {
+        return race.overdue()
+                ? !race.abandonsWal() && isFarAhead(member)
+                : member.mayBecomeCandidate();
+    }
+
+    /// Whether a member that is not ready has more WAL than a failover may lose. In a standby
+    /// cluster the source has that WAL too.
+    private boolean isFarAhead(Contender member) {
+        return member.mayBecomeCandidate()
+                && !rules.settings().isStandbyCluster()
+                && all.stream()
+                        .filter(Contender::isCandidate)
+                        .allMatch(c ->
+                                !c.wal().isLaterThan(member.wal())
+                                        && member.position().minus(c.position())
+                                                > rules.settings().maximumLagOnFailover());
+    }
+
+    /// Returns the member with the most WAL among those that are far ahead of every candidate, but
+    /// not ready; null if there is none.
+    @Nullable Contender farAhead() {
+        return all.stream()
+                .filter(c -> !c.isCandidate() && isFarAhead(c))
+                .max(Comparator.comparing(Contender::position))
+                .orElse(null);
     }
 
     /// Nobody waits for the former leader, which may have failed for a reason, unless its further
@@ -201,7 +241,7 @@ public final class Ballot {
         if (!best.isCandidate()) {
             return new Blocked(
                     Veto.NOT_READY,
-                    "%s goes first for one ttl, although it %s"
+                    "%s goes first for a limited time, although it %s"
                             .formatted(best.name(), best.objections().getFirst().sentence()));
         }
         return all.stream()

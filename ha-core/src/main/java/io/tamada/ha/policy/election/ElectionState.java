@@ -15,15 +15,18 @@ import org.jspecify.annotations.Nullable;
 /// @param wonAfter what the DCS showed when the race was decided, until the lease is verified
 /// @param noRaceUntilNanos until when this member stays out, after a failed promotion; 0 for never
 /// @param gaveWayNanos when it last gave up a stalled promotion
+/// @param abandoned the WAL that its last request for the lease gave up; null for none
 public record ElectionState(
         @Nullable Long sinceNanos,
         @Nullable String generation,
         @Nullable Revision wonRequest,
         @Nullable LeaderTraces wonAfter,
         long noRaceUntilNanos,
-        @Nullable Long gaveWayNanos) {
+        @Nullable Long gaveWayNanos,
+        @Nullable AbandonedWal abandoned) {
 
-    public static final ElectionState NONE = new ElectionState(null, null, null, null, 0, null);
+    public static final ElectionState NONE =
+            new ElectionState(null, null, null, null, 0, null, null);
 
     public boolean staysOutAt(long now) {
         return now < noRaceUntilNanos;
@@ -58,7 +61,8 @@ public record ElectionState(
                         s.wonRequest,
                         s.wonAfter,
                         s.noRaceUntilNanos,
-                        s.gaveWayNanos);
+                        s.gaveWayNanos,
+                        s.abandoned);
     }
 
     public static void positionIsFinal(DecisionContext d, @Nullable String after) {
@@ -70,7 +74,8 @@ public record ElectionState(
                         s.wonRequest,
                         s.wonAfter,
                         s.noRaceUntilNanos,
-                        s.gaveWayNanos);
+                        s.gaveWayNanos,
+                        s.abandoned);
     }
 
     public static void winsUnder(DecisionContext d, @Nullable Revision request) {
@@ -82,7 +87,8 @@ public record ElectionState(
                         request,
                         s.wonAfter,
                         s.noRaceUntilNanos,
-                        s.gaveWayNanos);
+                        s.gaveWayNanos,
+                        s.abandoned);
     }
 
     static void winsAfter(DecisionContext d, @Nullable LeaderTraces traces) {
@@ -94,7 +100,21 @@ public record ElectionState(
                         s.wonRequest,
                         traces,
                         s.noRaceUntilNanos,
-                        s.gaveWayNanos);
+                        s.gaveWayNanos,
+                        s.abandoned);
+    }
+
+    static void abandons(DecisionContext d, @Nullable AbandonedWal wal) {
+        ElectionState s = d.memory.election;
+        d.memory.election =
+                new ElectionState(
+                        s.sinceNanos,
+                        s.generation,
+                        s.wonRequest,
+                        s.wonAfter,
+                        s.noRaceUntilNanos,
+                        s.gaveWayNanos,
+                        wal);
     }
 
     /// Whether another member has led between the race and the grant of the lease. Only the first
@@ -119,14 +139,21 @@ public record ElectionState(
                         s.wonRequest,
                         s.wonAfter,
                         until,
-                        s.gaveWayNanos);
+                        s.gaveWayNanos,
+                        s.abandoned);
     }
 
     public static void givesWay(DecisionContext d) {
         ElectionState s = d.memory.election;
         d.memory.election =
                 new ElectionState(
-                        s.sinceNanos, s.generation, s.wonRequest, s.wonAfter, 0, d.seen.now());
+                        s.sinceNanos,
+                        s.generation,
+                        s.wonRequest,
+                        s.wonAfter,
+                        0,
+                        d.seen.now(),
+                        s.abandoned);
         staysOut(d, true);
     }
 }

@@ -261,32 +261,37 @@ record LeaderRace(
             return d.holdFor(SOON, Rule.DCS_OUTDATED, unheard);
         }
         Set<MemberName> awaited = LivePeers.awaitedInRace(d, view, peers, formerLeader, rivals);
-        return awaited.isEmpty() ? acquire() : d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
+        return awaited.isEmpty()
+                ? acquire(ballot.farAhead())
+                : d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
     }
 
     /// The members do not all get the DCS back at the same instant, so time counts only while this
     /// one has reached it. A member that is not ready has had its ttl if the wait for the end of
     /// the lease took that long.
     private Ballot ballot(Collection<Peer> peers) {
-        boolean connected = d.hasLasted(d.memory.agent.dcsSinceNanos(), d.ttl());
-        Ballot ballot = ballot(peers, connected && d.raceLasts(d.ttl()));
-        Heartbeat last = d.memory.cluster.heartbeat();
-        return connected
-                        && last != null
-                        && d.hasLasted(last.vanishedNanos(), d.ttl())
+        Ballot ballot = ballot(peers, hasWaited(d.ttl()) && d.raceLasts(d.ttl()));
+        return hasWaited(d.ttl())
                         && ballot.result() instanceof Ballot.Blocked blocked
                         && blocked.veto() == Veto.NOT_READY
                 ? ballot(peers, true)
                 : ballot;
     }
 
+    private boolean hasWaited(Duration time) {
+        Heartbeat last = d.memory.cluster.heartbeat();
+        return d.hasLasted(d.memory.agent.dcsSinceNanos(), time)
+                && (d.raceLasts(time) || (last != null && d.hasLasted(last.vanishedNanos(), time)));
+    }
+
     private Ballot ballot(Collection<Peer> peers, boolean overdue) {
         ClusterView before = d.memory.cluster.lastHealthy();
+        MemberName lastLeader = before == null ? null : before.leaderName();
         return Ballot.election(
                 Candidates.eligibility(d, view),
                 Stream.concat(Stream.of(d.me()), peers.stream().map(Peer::name)).toList(),
                 name -> Candidates.answerOf(d, name),
-                new Ballot.Race(overdue, before == null ? null : before.leaderName(), request));
+                new Ballot.Race(overdue, hasWaited(AbandonedWal.WAIT_MIN), lastLeader, request));
     }
 
     /// Returns what speaks against this member, whatever the peers report; null for nothing. The
@@ -358,6 +363,11 @@ record LeaderRace(
     }
 
     private Decision acquire() {
+        return acquire(null);
+    }
+
+    /// @param farAhead the member whose further WAL a promotion abandons; null for none
+    private Decision acquire(@Nullable Contender farAhead) {
         boolean chosen =
                 request instanceof FailoverRequest.Failover && d.me().equals(request.target());
         String other = chosen ? null : OutdatedDcs.otherBranch(d);
@@ -380,6 +390,8 @@ record LeaderRace(
         if (lease instanceof Decision.Coordinate) {
             LeaseState.trust(d);
             ElectionState.winsAfter(d, LeaderTraces.of(d.storedView()));
+            ElectionState.abandons(
+                    d, farAhead == null ? null : AbandonedWal.of(d, farAhead, standby.position()));
         }
         return lease == null ? Votes.tooFew(d, d.storedView()) : lease;
     }

@@ -20,7 +20,8 @@ public enum Veto {
     /// In asynchronous mode, a member that may not lead shows that the last leader committed more
     /// than may be lost, on a timeline that it never published.
     UNPUBLISHED_COMMITS,
-    /// A better member cannot reach the DCS, or still replays its WAL. This ends after one ttl.
+    /// A better member cannot reach the DCS, or still replays its WAL. This ends after one ttl, and
+    /// not before [AbandonedWal#WAIT_MIN] if that member is far ahead.
     NOT_READY;
 
     /// Returns the veto that the WAL of one member holds against a candidate; null for none.

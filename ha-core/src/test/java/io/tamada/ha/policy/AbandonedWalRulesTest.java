@@ -1,0 +1,97 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.Given.given;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.policy.election.AbandonedWal;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/// The former leader `b` answers and has more WAL than the candidates, but cannot reach the DCS.
+class AbandonedWalRulesTest {
+
+    private static final Duration TTL = Duration.ofSeconds(5);
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final long LAG_MAX = 1_048_576;
+
+    private static Given race() {
+        return given().config("ttl", TTL.toSeconds())
+                .config("loop_wait", 1)
+                .config("retry_timeout", 2)
+                .nobodyLeads()
+                .peer("c", standbyAt(1000));
+    }
+
+    private static Given behindBy(long bytes) {
+        return race().peer("b", standbyAt(1000 + bytes).withoutDcs());
+    }
+
+    @Test
+    void a_member_that_is_far_ahead_is_awaited_for_thirty_seconds_in_every_mode() {
+        for (Given a :
+                new Given[] {
+                    behindBy(LAG_MAX + 1),
+                    behindBy(LAG_MAX + 1).config("synchronous_mode", true).sync("b", "a", 0),
+                    behindBy(LAG_MAX + 1).config("synchronous_mode", "quorum").sync("b", "ac", 1)
+                }) {
+            a.later(SECOND.multipliedBy(29)).turn().ends(Rule.NOT_THE_HEALTHIEST);
+            a.later(SECOND).turn().passes(Rule.WIN_RACE);
+        }
+    }
+
+    @Test
+    void the_new_primary_reports_for_an_hour_what_was_given_up() {
+        Given a = behindBy(2 * LAG_MAX).later(SECOND.multipliedBy(30));
+
+        assertThat(a.turn().decided(Rule.WIN_RACE).because())
+                .anyMatch(reason -> reason.startsWith("giving up 2097152 bytes"));
+        assertThat(Objects.requireNonNull(alarm(a.primary(2, 1000))).message())
+                .contains("2097152 bytes of WAL, from 0/3E8 to 0/2003E8, that b had");
+        assertThat(alarm(a.later(Duration.ofHours(1)))).isNull();
+    }
+
+    private static @Nullable Problem alarm(Given a) {
+        Observation seen = a.observation();
+        return AbandonedWal.problem(seen, seen.memory());
+    }
+
+    @Test
+    void a_longer_ttl_is_the_limit() {
+        Given a = behindBy(LAG_MAX + 1).config("ttl", 60).config("retry_timeout", 10);
+        a.later(SECOND.multipliedBy(59)).turn().ends(Rule.NOT_THE_HEALTHIEST);
+        a.later(SECOND).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void that_wait_begins_again_after_an_outage_of_the_dcs() {
+        Given a = behindBy(LAG_MAX + 1);
+        a.later(Duration.ofMinutes(1)).storeSilent().turn();
+        a.storeReturns().turn();
+        a.later(SECOND.multipliedBy(29)).turn().ends(Rule.NOT_THE_HEALTHIEST);
+    }
+
+    @Test
+    void a_member_within_the_lag_limit_is_awaited_for_one_ttl() {
+        Given a = behindBy(LAG_MAX).later(TTL);
+
+        a.turn().passes(Rule.WIN_RACE);
+        assertThat(alarm(a.primary(2, 1000))).isNull();
+    }
+
+    @Test
+    void a_lost_host_and_a_member_that_may_not_lead_are_not_awaited() {
+        race().turn().passes(Rule.WIN_RACE);
+        race().peer("b", standbyAt(2 * LAG_MAX).withoutDcs().tag("nofailover", true))
+                .turn()
+                .passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_standby_cluster_waits_for_one_ttl_because_its_source_has_the_wal() {
+        behindBy(LAG_MAX + 1).standbyCluster().later(TTL).turn().passes(Rule.WIN_RACE);
+    }
+}
