@@ -8,8 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,6 +28,7 @@ public final class CommandRunner {
     public static final Duration UNLIMITED = Duration.ofDays(30);
 
     private static final int OUTPUT_BYTES_MAX = 512 * 1024;
+    private static final int STOP_ROUNDS_MAX = 10;
 
     /// Stands for the output of a user's command, which may hold a secret. Results are published.
     private static final String IN_THE_LOG = "its output is in the agent's log";
@@ -208,15 +211,19 @@ public final class CommandRunner {
         }
     }
 
-    /// Kills a process and all its descendants. Suspends it first, so that it cannot fork.
+    /// Kills a process and all its descendants. Suspends them first, so that none can fork.
     public static void killTree(ProcessHandle root) {
-        OsProcess first = OsProcess.of(root.pid());
-        if (first != null) {
-            first.signal(Signal.STOP);
+        Set<ProcessHandle> all = new LinkedHashSet<>();
+        // A process of another user cannot be suspended, so the rounds are limited.
+        List<ProcessHandle> found = List.of(root);
+        for (int round = 0; round < STOP_ROUNDS_MAX && all.addAll(found); round++) {
+            found.stream()
+                    .flatMap(handle -> Stream.ofNullable(OsProcess.of(handle.pid())))
+                    .forEach(process -> process.signal(Signal.STOP));
+            found = root.descendants().toList();
         }
-        List<ProcessHandle> all = root.descendants().toList();
-        root.destroyForcibly();
-        all.forEach(ProcessHandle::destroyForcibly);
+        // The children go first, so that none is left when the root's parent sees its end.
+        List.copyOf(all).reversed().forEach(ProcessHandle::destroyForcibly);
     }
 
     /// Reads a stream to its end on a separate thread.
