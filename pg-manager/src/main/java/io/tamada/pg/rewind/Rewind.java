@@ -2,7 +2,9 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
@@ -28,6 +30,7 @@ import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.Intent;
 import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.task.ServerStop;
+import io.tamada.pg.timeline.AbandonedWal;
 import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -142,6 +145,7 @@ public final class Rewind {
                                 instance.settings.database);
                 ReadOnlyFiles readOnly = new ReadOnlyFiles(instance, address)) {
             boolean restoresItself = restoresItself(instance);
+            Map<Timeline, Lsn> former = ownTimelines(instance);
             readOnly.makeWritable();
             instance.intents.write(
                     Intent.of(Intent.Kind.REWIND, instance.version().majorText(), Map.of()));
@@ -155,11 +159,21 @@ public final class Rewind {
                 writeWal(instance, address);
             }
             return result.succeeded()
-                    ? succeeded(instance, lost, progress)
+                    ? succeeded(instance, former, lost, progress)
                     : failed(instance, address, result);
         } catch (IOException e) {
             return new TaskResult.Failed("could not run pg_rewind: " + e, true);
         }
+    }
+
+    private static Map<Timeline, Lsn> ownTimelines(PostgresInstance instance)
+            throws InterruptedException {
+        ControlData control = instance.control.ifKnown(CONTROL_WAIT);
+        TimelineHistory history =
+                control == null ? null : instance.data.history(control.latestTimeline());
+        return control == null || history == null
+                ? Map.of()
+                : AbandonedWal.beginnings(control.latestTimeline(), history);
     }
 
     /// Returns null if it cannot be read.
@@ -294,6 +308,7 @@ public final class Rewind {
 
     private TaskResult succeeded(
             PostgresInstance instance,
+            Map<Timeline, Lsn> former,
             LostTransactionReport.@Nullable Report lost,
             TaskProgress progress)
             throws IOException, InterruptedException {
@@ -302,7 +317,7 @@ public final class Rewind {
             // forever.
             instance.data.dropSlots();
         }
-        finish(instance);
+        finish(instance, former);
         memory.role.hasStandbyData();
         memory.run.dataReplaced();
         progress.state(PostgresState.STOPPED);
@@ -310,9 +325,11 @@ public final class Rewind {
     }
 
     /// Until this has succeeded the data counts as half rewound, so a failure is not final at once.
-    private static void finish(PostgresInstance instance) throws IOException, InterruptedException {
+    private static void finish(PostgresInstance instance, Map<Timeline, Lsn> former)
+            throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
+                AbandonedWal.erase(instance, former);
                 instance.files.restoreBackups();
                 instance.files.markStandby(instance.version());
                 Files.deleteIfExists(instance.data.file("promote"));

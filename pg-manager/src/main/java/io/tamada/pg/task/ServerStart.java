@@ -26,6 +26,7 @@ import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.storage.CopyMark;
 import io.tamada.pg.storage.RestoreGate;
+import io.tamada.pg.timeline.AbandonedWal;
 import io.tamada.pg.timeline.LeaderHistory;
 import io.tamada.pg.timeline.ResentSegment;
 import java.io.IOException;
@@ -170,6 +171,7 @@ public final class ServerStart {
                 ServerRole.Source source = new ServerRole.Source(upstream, leading);
                 new Backlog(instance).record();
                 new CopyMark(instance.data).keep();
+                AbandonedWal.erase(instance, Map.of());
                 new RestoreGate(instance.data).reset();
                 if (instance.data.hasBackupLabel()
                         && RecoverySettings.readsArchive(

@@ -1,0 +1,152 @@
+package io.tamada.pg.timeline;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.storage.ControlFile;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.WalSegment;
+import io.tamada.pg.wal.WalQueue;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Erases the abandoned WAL that `pg_rewind` leaves in the WAL directory.
+///
+/// `pg_rewind` keeps the target's segment with the fork point if the source no longer has it. A
+/// recovery that does not get the new timeline's first segment falls back on that one, and replays
+/// the abandoned records onto the rewound data.
+public final class AbandonedWal {
+
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    private AbandonedWal() {}
+
+    /// Does nothing unless the data was rewound and has not been started since. Can be repeated.
+    ///
+    /// @param former the [#beginnings] of the data before the rewind; empty if they are unknown
+    public static void erase(PostgresInstance instance, Map<Timeline, Lsn> former)
+            throws IOException, InterruptedException {
+        DataDirectory data = instance.data;
+        if (!data.hasBackupLabel()
+                || !Files.readAllLines(data.file("backup_label"), StandardCharsets.ISO_8859_1)
+                        .contains("BACKUP METHOD: pg_rewind")) {
+            return;
+        }
+        ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
+        TimelineHistory history =
+                control == null ? null : data.history(control.control().latestTimeline());
+        if (control != null && history != null) {
+            erase(data, control.segmentSize(), control.control().latestTimeline(), history, former);
+        }
+    }
+
+    /// @param history that of `latest`, the source's timeline
+    static void erase(
+            DataDirectory data,
+            long size,
+            Timeline latest,
+            TimelineHistory history,
+            Map<Timeline, Lsn> former)
+            throws IOException {
+        Map<Timeline, Lsn> present = beginnings(latest, history);
+        WalQueue wal = new WalQueue(data.walDirectory());
+        for (String name : DataDirectory.names(wal.directory(), _ -> true)) {
+            WalSegment segment = WalSegment.parse(name, size);
+            if (segment == null) {
+                continue;
+            }
+            long valid =
+                    beginsOtherBranch(segment, present, former)
+                            ? 0
+                            : validBytes(segment, latest, history);
+            if (valid == 0) {
+                Files.deleteIfExists(wal.ready(name));
+                Files.delete(wal.file(name));
+            } else if (valid < size && !endsWithZeros(wal.file(name), valid)) {
+                cut(wal, name, valid, size);
+            }
+        }
+        DurableFiles.sync(wal.directory());
+    }
+
+    private static long validBytes(WalSegment segment, Timeline latest, TimelineHistory history) {
+        if (segment.timeline().equals(latest)) {
+            return segment.size();
+        }
+        // After a recovery to an earlier point, a later timeline can fork off before its parent
+        // did.
+        return history.switches().stream()
+                .dropWhile(end -> !end.parent().equals(segment.timeline()))
+                .mapToLong(end ->
+                        Math.clamp(end.at().value() - segment.start().value(), 0, segment.size()))
+                .min()
+                .orElse(0);
+    }
+
+    /// Two promotions that did not know of each other can take the same timeline number.
+    private static boolean beginsOtherBranch(
+            WalSegment segment, Map<Timeline, Lsn> present, Map<Timeline, Lsn> former) {
+        Lsn own = former.get(segment.timeline());
+        return own != null
+                && !own.equals(present.get(segment.timeline()))
+                && !own.isBefore(segment.start())
+                && own.isBefore(segment.end());
+    }
+
+    /// Returns where each timeline in the history of `latest` begins, except the first.
+    public static Map<Timeline, Lsn> beginnings(Timeline latest, TimelineHistory history) {
+        Map<Timeline, Lsn> beginnings = new HashMap<>();
+        Timeline child = latest;
+        for (TimelineHistory.Switch fork : history.switches().reversed()) {
+            beginnings.put(child, fork.at());
+            child = fork.parent();
+        }
+        return beginnings;
+    }
+
+    private static boolean endsWithZeros(Path file, long from) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(Math.min(from, Files.size(file)));
+            byte[] zeros = new byte[BUFFER_BYTES];
+            byte[] part = in.readNBytes(BUFFER_BYTES);
+            while (part.length > 0 && Arrays.equals(part, 0, part.length, zeros, 0, part.length)) {
+                part = in.readNBytes(BUFFER_BYTES);
+            }
+            return part.length == 0;
+        }
+    }
+
+    /// Writes a new file, because `restore_command` may have made a link into the archive.
+    private static void cut(WalQueue wal, String name, long valid, long size) throws IOException {
+        // The archive must get the complete segment or none.
+        Files.write(wal.statuses().resolve(name + ".done"), new byte[0]);
+        Files.deleteIfExists(wal.ready(name));
+        DurableFiles.sync(wal.statuses());
+        Path staged = wal.file("tamada.download");
+        Files.copy(wal.file(name), staged, StandardCopyOption.REPLACE_EXISTING);
+        Files.setPosixFilePermissions(staged, DurableFiles.permissionsIn(wal.directory()));
+        try (FileChannel file = FileChannel.open(staged, StandardOpenOption.WRITE)) {
+            file.truncate(valid);
+            // A WAL receiver may continue the file, and must not run out of space in a hole.
+            ByteBuffer zeros = ByteBuffer.allocate(BUFFER_BYTES);
+            for (long at = valid; at < size; ) {
+                at += file.write(zeros.clear().limit((int) Math.min(BUFFER_BYTES, size - at)), at);
+            }
+            file.force(true);
+        }
+        DurableFiles.move(staged, wal.file(name));
+    }
+}
