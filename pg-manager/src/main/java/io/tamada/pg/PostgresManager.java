@@ -237,7 +237,7 @@ public final class PostgresManager implements PostgresControl {
         delivery = new Delivery(background, memory.ordered, configuration::releaseWal);
         archive = new ArchiveCheck(background);
         archiveSupply = new ArchiveSupply(background);
-        archiveRequests = new ArchiveRequests(background);
+        archiveRequests = new ArchiveRequests(background, memory);
         promotionArchive = new PromotionArchive(background, archiveRequests);
         tasks =
                 new Tasks(
@@ -249,6 +249,7 @@ public final class PostgresManager implements PostgresControl {
                         slotProof,
                         delivery,
                         target,
+                        archiveRequests,
                         promotionArchive);
     }
 
@@ -665,7 +666,7 @@ public final class PostgresManager implements PostgresControl {
                 }
                 OrderResult result = source.follow(now, upstream, leading, by);
                 if (result instanceof OrderResult.Done) {
-                    archiveRequests.follows(now, upstream);
+                    archiveRequests.follows(now);
                 }
                 yield result instanceof OrderResult.Done && target.needsRestart()
                         ? new OrderResult.NeedsRestart("recovery_target_timeline must change")

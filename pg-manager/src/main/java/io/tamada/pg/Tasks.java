@@ -12,6 +12,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.ArchiveRequests;
 import io.tamada.pg.archive.Delivery;
 import io.tamada.pg.archive.PromotionArchive;
 import io.tamada.pg.bootstrap.Bootstrap;
@@ -71,6 +72,7 @@ final class Tasks {
             SlotProof slotProof,
             Delivery delivery,
             TargetTimeline target,
+            ArchiveRequests requests,
             PromotionArchive archive) {
         time = background.time();
         settling = background.job("settle-server");
@@ -78,7 +80,7 @@ final class Tasks {
         this.memory = memory;
         this.configuration = configuration;
         this.callbacks = callbacks;
-        start = new ServerStart(time, memory, configuration, changes);
+        start = new ServerStart(time, memory, configuration, changes, requests);
         stop = new ServerStop(time, memory, changes, callbacks);
         promotion = new Promotion(background, memory, configuration, changes, target, archive);
         bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);

@@ -42,7 +42,9 @@ class RewindTest extends ServerFixture {
                                                 "archive_command",
                                                 "cp %p " + archive + "/%f")),
                                 "recovery_conf",
-                                Map.of("restore_command", "cp " + archive + "/%f %p"),
+                                Map.of("restore_command", "cp " + archive + "/%f \"%p\""),
+                                "data_dir",
+                                folder.resolve("it's pg data").toString(),
                                 "rewind",
                                 List.of("no-sync", "dry-run")));
         leader = server("two");
@@ -56,7 +58,11 @@ class RewindTest extends ServerFixture {
 
         old.sql("CREATE TABLE public.lost (x int)");
         old.succeed(FAST);
-        try (var archived = Files.newDirectoryStream(archive)) {
+        removeArchivedWal();
+    }
+
+    private void removeArchivedWal() throws IOException {
+        try (var archived = Files.newDirectoryStream(folder.resolve("archive"))) {
             for (Path file : archived) {
                 Files.deleteIfExists(old.data().resolve("pg_wal").resolve(file.getFileName()));
             }
@@ -85,9 +91,10 @@ class RewindTest extends ServerFixture {
 
     /// Since PostgreSQL 13 by `pg_rewind` itself, where the server's configuration says how.
     @Test
-    @Tag("full")
-    void itIsBroughtForOneThatWasAStandbySince() {
+    void itIsBroughtForOneThatWasAStandbySince() throws IOException {
         old.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        old.succeed(FAST);
+        removeArchivedWal();
         rewinds();
     }
 

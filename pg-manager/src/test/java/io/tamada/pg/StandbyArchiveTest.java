@@ -12,9 +12,6 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.pg.server.ServerProcesses;
-import io.tamada.pg.storage.DataDirectory;
-import io.tamada.pg.storage.RestoreGate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,10 +119,6 @@ class StandbyArchiveTest extends ServerFixture {
         Files.writeString(delay, "3600");
     }
 
-    private static RestoreGate gate(TestServer server) {
-        return new RestoreGate(new DataDirectory(server.data()));
-    }
-
     private void awaitRequest(String name) throws IOException {
         Path requests = Files.writeString(folder.resolve("requests"), "");
         TestServer.awaitTrue("a request for " + name, () -> lines(requests).contains(name));
@@ -172,13 +165,10 @@ class StandbyArchiveTest extends ServerFixture {
         silence();
 
         startAlone(two);
-        TestServer.awaitTrue(
-                "a request that hangs",
-                () ->
-                        ServerProcesses.startup(two.site()).stream()
-                                .anyMatch(process -> process.title().startsWith("sleep")));
 
-        assertThat(two.standby().received()).isGreaterThanOrEqualTo(end);
+        awaitReceived(two, end);
+        promote(two, ArchiveNeed.NONE);
+        assertThat(two.sql("SELECT count(*) FROM public.t")).isEqualTo("400");
     }
 
     @ParameterizedTest
@@ -190,8 +180,6 @@ class StandbyArchiveTest extends ServerFixture {
         insert(one);
         awaitRows(two, 100);
         awaitRows(three, 100);
-        gate(two).open();
-        gate(three).open();
         silence();
         lose(one);
 
@@ -204,7 +192,6 @@ class StandbyArchiveTest extends ServerFixture {
 
     @Test
     void aSilentArchiveDoesNotKeepAStandbyFromItsRestartedPrimary() throws IOException {
-        gate(two).open();
         silence();
 
         one.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
@@ -265,14 +252,51 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aGateThatAKilledAgentLeftClosedOpensAgain() throws IOException {
-        two.follow(Upstream.none());
-        gate(two).close();
-        two.restartAgent();
+    void aStandbyBehindASlowArchiveSaysThatItHasReplayedItsOwnWal() throws IOException {
+        insert(one);
+        awaitRows(two, 100);
+        Lsn end = two.standby().replayed();
+        lose(two);
+        lose(one);
+        Files.writeString(delay, "1.1");
+
+        startAlone(two);
+
+        awaitReceived(two, end);
+    }
+
+    private static void awaitReceived(TestServer server, Lsn end) {
+        server.await(
+                "the end of its WAL",
+                seen -> seen instanceof LocalPostgres.Standby s && !s.received().isBefore(end));
+    }
+
+    @Test
+    void inAPauseASlowArchiveGivesAPromotionByHandAllItsWal() throws IOException {
+        two.configure(Map.of("pause", true));
+        two.succeed(FAST);
         insert(one);
         archiveSegment(one);
+        lose(one);
+        Files.writeString(delay, "2.5");
+        BareServer byHand = new BareServer(two);
 
-        awaitRows(two, 100);
+        byHand.start();
+        byHand.promote();
+
+        two.await("the promotion", LocalPostgres.Primary.class::isInstance);
+        assertThat(two.sql("SELECT count(*) FROM public.t")).isEqualTo("100");
+    }
+
+    @Test
+    void aRunningStandbyGetsTheScriptOfItsNewAgent() throws IOException {
+        Path script = two.data().resolve("tamada.restore");
+        List<String> current = lines(script);
+        Files.writeString(script, "exit 1\n");
+
+        two.restartAgent();
+
+        two.await("the script", _ -> lines(script).equals(current));
     }
 
     @Test
@@ -339,6 +363,28 @@ class StandbyArchiveTest extends ServerFixture {
         archiveSegment(two);
 
         awaitRows(site, 101);
+    }
+
+    @Test
+    void aSiteThatArchivesAlwaysDoesNotOfferTheArchiveACutSegment() throws IOException {
+        TestServer site = member("site");
+        String verify = "cmp %%p %s/%%f".formatted(archive);
+        site.section.put(
+                "parameters",
+                parameters(Map.of("archive_mode", "always", "archive_command", verify)));
+        site.restartAgent();
+        PostgresTask start = siteStart(site);
+        abandonRows();
+        site.succeed(start);
+        awaitRows(site, 100);
+
+        two.sql("INSERT INTO public.t VALUES (0)");
+        String last = archiveSegment(two);
+
+        site.await(
+                "the archiver",
+                _ -> site.sql("SELECT last_archived_wal FROM pg_stat_archiver").equals(last));
+        assertThat(site.sql("SELECT failed_count FROM pg_stat_archiver")).isEqualTo("0");
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.Job;
-import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.RestoreGate;
@@ -32,7 +31,6 @@ public final class PromotionArchive {
     private static final Duration SHORT = Duration.ofSeconds(1);
     private static final Duration LONG = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofMinutes(1);
-    private static final Duration LOOK = Duration.ofMillis(50);
 
     private final TimeSource time;
     private final Job job;
@@ -95,15 +93,14 @@ public final class PromotionArchive {
     /// The wait of one promotion.
     public final class Wait implements AutoCloseable {
         private final PostgresInstance instance;
-        private final RestoreGate gate;
         private final boolean reads;
         private final Duration limit;
         private Deadline until;
         private Lsn replayed = Lsn.ZERO;
+        private boolean givenUp;
 
         private Wait(PostgresInstance instance) {
             this.instance = instance;
-            gate = new RestoreGate(instance.data);
             reads = !instance.files.writtenRecoverySetting(RestoreGate.SETTING).isBlank();
             Duration usual = Collections.min(List.of(latency.multipliedBy(2), LONG));
             limit = need == ArchiveNeed.NONE ? Collections.max(List.of(SHORT, usual)) : LONG;
@@ -120,11 +117,10 @@ public final class PromotionArchive {
         }
 
         /// Called before the server is told to promote.
-        public void open() throws IOException, SQLException, InterruptedException {
+        public void open() throws SQLException, InterruptedException {
             if (reads) {
                 replayed = replayed();
                 until = Deadline.after(time, limit);
-                gate.open();
             }
         }
 
@@ -133,12 +129,11 @@ public final class PromotionArchive {
             if (!reads || need == ArchiveNeed.UNKNOWN || !until.hasPassed()) {
                 return;
             }
-            until = Deadline.after(time, LOOK);
-            OsProcess script = ArchiveRequests.running(instance);
-            if (script == null) {
+            RunningRequest request = RunningRequest.of(instance);
+            if (request == null) {
                 return;
             }
-            if (!gate.isClosed()) {
+            if (!givenUp) {
                 Lsn before = replayed;
                 replayed = replayed();
                 if (!before.equals(replayed)) {
@@ -150,9 +145,9 @@ public final class PromotionArchive {
                         "The archive has delivered no WAL for {0} ms: promoting without it",
                         Long.toString(limit.toMillis()));
                 new HistoryFiles(instance.data).take(timeline, taken);
-                gate.close();
+                givenUp = true;
             }
-            ArchiveRequests.cancel(script);
+            request.giveUp();
         }
 
         private Lsn replayed() throws SQLException, InterruptedException {

@@ -8,7 +8,6 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.SqlProbe;
-import io.tamada.pg.storage.RestoreGate;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +30,7 @@ public final class PositionProbe {
             return null;
         }
         try {
-            return probe.ask(instance.sql, new RestoreGate(instance.data).isOpen(), by.remaining())
+            return probe.ask(instance.sql, by.remaining())
                                     instanceof SqlProbe.Result.Answered(var facts)
                             && facts.startedAt().equals(server.postmasterStart())
                     ? advanced(instance, seen, facts)
@@ -64,7 +63,12 @@ public final class PositionProbe {
         }
         return new Standby(
                 seen.server(),
-                facts.received(),
+                // The HA loop may know from the files that the standby has replayed its own WAL.
+                facts.received().isZero()
+                                && !seen.isReplayingOwn()
+                                && !facts.replayed().isBefore(seen.received())
+                        ? facts.replayed()
+                        : facts.received(),
                 facts.replayed(),
                 facts.replayedAt(),
                 facts.replayPaused(),

@@ -31,6 +31,7 @@ import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.RestoreGate;
 import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.timeline.HistoryFiles;
+import io.tamada.pg.timeline.OwnWal;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -52,6 +53,7 @@ public final class ServerStateProbe {
     private final TimeSource time;
     private final ServerRuntimeState memory;
     private final SqlProbe probe = new SqlProbe();
+    private final OwnWal ownWal = new OwnWal();
     private final Changes changes;
     private final MissingWalDetector walDetector;
     private final SlotProof slotProof;
@@ -268,11 +270,7 @@ public final class ServerStateProbe {
 
     private LocalPostgres asked(PostgresInstance instance, Deadline within)
             throws InterruptedException {
-        SqlProbe.Result result =
-                probe.ask(
-                        instance.sql,
-                        new RestoreGate(instance.data).isOpen(),
-                        within.remaining().plus(PROBE_MIN));
+        SqlProbe.Result result = probe.ask(instance.sql, within.remaining().plus(PROBE_MIN));
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -371,7 +369,8 @@ public final class ServerStateProbe {
         }
     }
 
-    private LocalPostgres standby(PostgresInstance instance, SqlProbe.Facts facts) {
+    private LocalPostgres standby(PostgresInstance instance, SqlProbe.Facts facts)
+            throws InterruptedException {
         SqlProbe.Receiver receiver = facts.receiver();
         changes.watchReceiver(receiver == null ? null : OsProcess.of(receiver.pid()));
         boolean streaming = receiver != null && receiver.status().equals("streaming");
@@ -386,9 +385,15 @@ public final class ServerStateProbe {
         }
         // Checked now, so that a promotion need not wait for it.
         String _ = effectiveNames(instance, facts.synchronousStandbyNames());
+        Timeline timeline = standbyTimeline(instance, facts);
+        boolean hasReplayedOwn =
+                facts.received().isZero()
+                        && timeline != null
+                        && restoresFromArchive(instance, facts)
+                        && ownWal.isReplayed(instance, timeline, facts.replayed());
         return new LocalPostgres.Standby(
-                server(facts, standbyTimeline(instance, facts)),
-                facts.received(),
+                server(facts, timeline),
+                hasReplayedOwn ? facts.replayed() : facts.received(),
                 facts.replayed(),
                 facts.replayedAt(),
                 facts.replayPaused(),

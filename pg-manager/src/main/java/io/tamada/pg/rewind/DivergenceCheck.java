@@ -22,9 +22,9 @@ import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.storage.BranchStart;
 import io.tamada.pg.storage.ControlFile;
-import io.tamada.pg.storage.RestoreGate;
 import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.storage.WalRecords;
+import io.tamada.pg.timeline.OwnWal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class DivergenceCheck {
 
     private final ServerRuntimeState memory;
+    private final OwnWal ownWal = new OwnWal();
 
     public DivergenceCheck(ServerRuntimeState memory) {
         this.memory = memory;
@@ -78,19 +79,18 @@ public final class DivergenceCheck {
 
     /// Whether a server of another site has all WAL of this running standby on the same timeline.
     /// That is evident even if that site has no primary.
-    private static boolean isWithinAny(
+    private boolean isWithinAny(
             PostgresInstance instance, boolean replayed, ServerAddress site, Deadline by)
             throws InterruptedException {
-        boolean settled =
-                replayed
-                        || !instance.data.version().atLeast(100_000)
-                        || new RestoreGate(instance.data).isOpen();
         ControlData own =
-                settled && instance.postmaster.find() != null
+                instance.postmaster.find() != null
                         ? instance.control.ifKnown(by.remaining())
                         : null;
+        if (own == null || !(replayed || hasReplayedOwn(instance, own.latestTimeline()))) {
+            return false;
+        }
         for (ServerAddress one : site.each()) {
-            if (own == null || by.hasPassed()) {
+            if (by.hasPassed()) {
                 break;
             }
             try (RemoteSession connection =
@@ -109,6 +109,16 @@ public final class DivergenceCheck {
             }
         }
         return false;
+    }
+
+    private boolean hasReplayedOwn(PostgresInstance instance, Timeline timeline)
+            throws InterruptedException {
+        try {
+            String position = instance.sql.one("SELECT pg_last_wal_replay_lsn()");
+            return position != null && ownWal.isReplayed(instance, timeline, Lsn.parse(position));
+        } catch (SQLException e) {
+            return false;
+        }
     }
 
     private @Nullable Local local(PostgresInstance instance, Deadline by)

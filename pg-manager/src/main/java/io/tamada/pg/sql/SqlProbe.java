@@ -85,17 +85,15 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
 
     public record Receiver(long pid, String status, int timeline, @Nullable Lsn sourceEnd) {}
 
-    /// @param replayedOwn whether the server was known beforehand to have replayed the WAL that it
-    ///   started with. One that keeps asking a slow archive is never seen to wait.
-    public Result ask(KeptSession session, boolean replayedOwn, Duration atMost) {
+    public Result ask(KeptSession session, Duration atMost) {
         try {
-            return new Result.Answered(session.call(atMost, open -> query(open, replayedOwn)));
+            return new Result.Answered(session.call(atMost, this::query));
         } catch (SQLException e) {
             return Sql.isStarting(e) ? new Result.NotYet() : new Result.Failed(Sql.problem(e));
         }
     }
 
-    private Facts query(Connection open, boolean replayedOwn) throws SQLException {
+    private Facts query(Connection open) throws SQLException {
         Prepared known = prepared;
         if (known == null || !known.connection().equals(open)) {
             int version =
@@ -109,7 +107,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             Map<String, SlotFacts> slots = new HashMap<>();
             try (ResultSet rows = statement.getResultSet()) {
                 rows.next();
-                Facts facts = facts(known.version(), replayedOwn, rows, senders, slots);
+                Facts facts = facts(known.version(), rows, senders, slots);
                 statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
                 readSenders(statement, senders);
                 statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
@@ -122,11 +120,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
     }
 
     private static Facts facts(
-            int version,
-            boolean replayedOwn,
-            ResultSet r,
-            List<WalSender> senders,
-            Map<String, SlotFacts> slots)
+            int version, ResultSet r, List<WalSender> senders, Map<String, SlotFacts> slots)
             throws SQLException {
         long receiverPid = r.getLong("receiver_pid");
         Receiver receiver =
@@ -140,9 +134,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
         Lsn replayed = zeroIfNull(lsn(r, "replayed"));
         Lsn streamed = lsn(r, "received");
         Lsn received =
-                streamed != null
-                        ? streamed
-                        : replayedOwn || r.getBoolean("replayed_all") ? replayed : Lsn.ZERO;
+                streamed != null ? streamed : r.getBoolean("replayed_all") ? replayed : Lsn.ZERO;
         Lsn written = zeroIfNull(lsn(r, "written"));
         OffsetDateTime replayedAt = r.getObject("replayed_at", OffsetDateTime.class);
         return new Facts(

@@ -5,33 +5,58 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// The script through which a standby runs its `restore_command`, and the files that control it.
+/// The script through which a standby runs its `restore_command`, and the setting that calls it.
 ///
-/// PostgreSQL asks the archive before it reads its own WAL or the stream, waits for each answer
-/// without a limit, and overwrites its own file with the archive's. The script has three states:
+/// PostgreSQL chooses a timeline and ends a recovery on the command's answers, and neither can be
+/// undone. So the script always runs the command; its head lists how the result can differ.
 ///
-/// - *Held*, after a start: it answers that the archive has nothing. It opens by itself when the
-///   server has replayed its own WAL and has tried the stream.
-/// - *Open*: it runs the command, and passes on only WAL that the server lacks.
-/// - *Closed*, for a promotion: it answers that the archive has nothing until the agent says
-///   otherwise.
+/// Backups copy the setting, and `pg_rewind` runs it in any directory with an absolute `%p`. It
+/// therefore names no directory, and runs the command by itself where there is no script.
 public final class RestoreGate {
 
     public static final String SETTING = "restore_command";
 
     private static final String SCRIPT = "tamada.restore";
+
+    /// The working directory of `pg_rewind` may hold other users' files, hence `-O`.
+    private static final String CALL =
+            "; test -O %1$s && exec /bin/sh %1$s \"$@\"; exec /bin/sh -c \"$3\"".formatted(SCRIPT);
+
+    /// The second form is in the configuration files that 0.6.0 has written.
     private static final Pattern WRAPPED =
             Pattern.compile(
-                    "exec /bin/sh '.*?/" + Pattern.quote(SCRIPT) + "' %f %p '(.*)'",
+                    "set -- %f .%p. '(.*)'"
+                            + Pattern.quote(CALL)
+                            + "|exec /bin/sh '.*?/"
+                            + Pattern.quote(SCRIPT)
+                            + "' %f %p '(.*)'",
                     Pattern.DOTALL);
+
+    private static final Pattern RUNNING =
+            Pattern.compile("/bin/sh (?:/.*?/)?" + Pattern.quote(SCRIPT) + " (\\S+) ");
+
+    // What interrupts the single quotes around the command.
     private static final String QUOTE = "'\\''";
 
-    /// Before version 16, PostgreSQL silently cuts a command off at this length.
+    /// `pg_rewind` reads one line of the setting. The third character of `IFS` is a newline.
+    private static final String NEWLINE = "'\"${IFS#??}\"'";
+
+    private static final String DOUBLE_QUOTED_PATH = "'\"%p\"'";
+
+    private static final Pattern INTERRUPTION =
+            Pattern.compile(
+                    String.join(
+                            "|",
+                            Pattern.quote(QUOTE),
+                            Pattern.quote(NEWLINE),
+                            Pattern.quote(DOUBLE_QUOTED_PATH)));
+
+    /// Before version 17, `pg_rewind` or the server silently cuts a command off at this length.
     private static final int COMMAND_MAX = 1024;
 
     private static final int NAME_LENGTH = 24;
@@ -44,27 +69,55 @@ public final class RestoreGate {
 
     /// Returns the value of the setting that runs a user's command through the script, or the
     /// command itself if that would be too long.
-    public String wrap(String command) {
-        // The path is absolute, because pg_rewind runs the command in another directory.
-        String script = data.file(SCRIPT).toAbsolutePath().toString().replace("%", "%%");
-        String wrapped = "exec /bin/sh " + quoted(script) + " %f %p " + quoted(unwrap(command));
+    public String wrap(String setting) {
+        String command = unwrap(setting);
+        String quoted = quoted(command);
+        String path = quoted.contains(DOUBLE_QUOTED_PATH) ? "\"%p\"" : "'%p'";
+        String wrapped = "set -- %f " + path + " " + quoted + CALL;
         int filled =
                 wrapped.replaceAll("%[fpr]", "0".repeat(NAME_LENGTH))
                         .getBytes(StandardCharsets.UTF_8)
                         .length;
-        return command.isBlank() || (filled >= COMMAND_MAX && !data.version().atLeast(160_000))
+        return command.isBlank() || (filled >= COMMAND_MAX && !data.version().atLeast(170_000))
                 ? command
                 : wrapped;
     }
 
-    private static String quoted(String text) {
-        return "'" + text.replace("'", QUOTE) + "'";
+    /// PostgreSQL puts the path into the text before a shell reads it. Each `%p` therefore gets the
+    /// kind of quotes that the user gave it, which suits every path that the bare command can take.
+    private static String quoted(String command) {
+        StringBuilder text = new StringBuilder("'");
+        char open = 0;
+        boolean escaped = false;
+        for (int at = 0; at < command.length(); at++) {
+            char c = command.charAt(at);
+            if (command.startsWith("%%", at) || (open == '"' && command.startsWith("%p", at))) {
+                text.append(command.charAt(++at) == 'p' ? DOUBLE_QUOTED_PATH : "%%");
+            } else {
+                text.append(c == '\'' ? QUOTE : c == '\n' ? NEWLINE : String.valueOf(c));
+            }
+            if (!escaped && (c == '"' || c == '\'') && (open == 0 || open == c)) {
+                open = open == 0 ? c : 0;
+            }
+            escaped = !escaped && c == '\\' && open != '\'';
+        }
+        return text.append('\'').toString();
     }
 
     /// Returns the user's command in a value of the setting.
     public static String unwrap(String setting) {
         Matcher wrapped = WRAPPED.matcher(setting);
-        return wrapped.matches() ? wrapped.group(1).replace(QUOTE, "'") : setting;
+        if (!wrapped.matches()) {
+            return setting;
+        }
+        return INTERRUPTION
+                .matcher(Objects.requireNonNullElse(wrapped.group(1), wrapped.group(2)))
+                .replaceAll(found ->
+                        switch (found.group()) {
+                            case QUOTE -> "'";
+                            case NEWLINE -> "\n";
+                            default -> "%p";
+                        });
     }
 
     /// Whether a server with this value of the setting reads the archive without the script, and a
@@ -77,9 +130,11 @@ public final class RestoreGate {
                 && !(managed && data.version().atLeast(140_000) && !wrap(setting).equals(setting));
     }
 
-    /// Whether a process with this command line is the script.
-    public static boolean isScript(String commandLine) {
-        return commandLine.startsWith("/bin/sh /") && commandLine.contains("/" + SCRIPT + " ");
+    /// Returns the name of the file that a process with this command line asks for; null if the
+    /// process is not the script.
+    public static @Nullable String requestedBy(String commandLine) {
+        Matcher running = RUNNING.matcher(commandLine);
+        return running.lookingAt() ? running.group(1) : null;
     }
 
     /// Writes the script, unless it is up to date.
@@ -92,44 +147,16 @@ public final class RestoreGate {
         }
     }
 
-    /// Whether the gate is open. A running server has then replayed all WAL that it started with.
-    public boolean isOpen() {
-        return Files.exists(state("open"));
-    }
-
-    /// Whether the server has asked for a WAL segment since its start.
-    public boolean hasSeenSegment() {
-        return Files.exists(state("first"));
-    }
-
-    public boolean isClosed() {
-        return Files.exists(state("closed"));
-    }
-
-    /// Puts the server's own WAL and the stream first again.
-    public void hold() throws IOException {
-        for (String name : new String[] {"asked", "open", "closed"}) {
-            Files.deleteIfExists(state(name));
+    /// Replaces the script of another release, which a running server goes on calling.
+    public void update() throws IOException {
+        if (Files.exists(data.file(SCRIPT))) {
+            install();
         }
     }
 
-    /// Forgets the last run of a stopped server.
-    public void reset() throws IOException {
-        hold();
-        Files.deleteIfExists(state("first"));
-    }
-
-    public void open() throws IOException {
-        Files.write(state("open"), new byte[0]);
-        Files.deleteIfExists(state("closed"));
-    }
-
-    public void close() throws IOException {
-        Files.write(state("closed"), new byte[0]);
-        Files.deleteIfExists(state("open"));
-    }
-
-    private Path state(String name) {
-        return data.file("pg_snapshots").resolve("tamada." + name);
+    /// Tells the running script that its children are about to be killed on purpose. The exit
+    /// status of a killed program would otherwise stop the server.
+    public void announceKill() throws IOException {
+        Files.deleteIfExists(data.file("pg_snapshots/tamada.open"));
     }
 }

@@ -3,6 +3,13 @@ package io.tamada.pg.storage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -14,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 public record WalSegment(Timeline timeline, Lsn start, long size) {
 
     private static final Pattern NAME = Pattern.compile("(?!0{8})[0-7][0-9A-F]{23}");
+
+    /// The offset of `xlp_pageaddr` in a page header.
+    private static final int PAGE_ADDRESS = 8;
 
     /// @return null when the name is not that of a segment
     public static @Nullable WalSegment parse(String name, long size) {
@@ -27,6 +37,25 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
 
     public Lsn end() {
         return start.plus(size);
+    }
+
+    public WalSegment next() {
+        return new WalSegment(timeline, end(), size);
+    }
+
+    /// Whether a directory has this segment with WAL of its own. A recycled file already has its
+    /// future name, but still its old page addresses.
+    public boolean isBegunIn(Path directory) throws IOException {
+        try (InputStream in =
+                Files.newInputStream(directory.resolve(name(timeline, start, size)))) {
+            ByteBuffer header =
+                    ByteBuffer.wrap(in.readNBytes(PAGE_ADDRESS + Long.BYTES))
+                            .order(ByteOrder.nativeOrder());
+            return header.limit() == PAGE_ADDRESS + Long.BYTES
+                    && header.getLong(PAGE_ADDRESS) == start.value();
+        } catch (NoSuchFileException _) {
+            return false;
+        }
     }
 
     /// Returns the file name of the segment that contains a position.

@@ -5,6 +5,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.ArchiveRequests;
 import io.tamada.pg.archive.Backlog;
 import io.tamada.pg.archive.UnmarkedSegments;
 import io.tamada.pg.config.Configuration;
@@ -25,7 +26,6 @@ import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.storage.CopyMark;
-import io.tamada.pg.storage.RestoreGate;
 import io.tamada.pg.timeline.AbandonedWal;
 import io.tamada.pg.timeline.LeaderHistory;
 import io.tamada.pg.timeline.ResentSegment;
@@ -50,6 +50,7 @@ public final class ServerStart {
     private final ServerRuntimeState memory;
     private final Configuration configuration;
     private final Changes changes;
+    private final ArchiveRequests requests;
 
     /// The role in which the server starts.
     public sealed interface Mode {
@@ -68,7 +69,9 @@ public final class ServerStart {
             TimeSource time,
             ServerRuntimeState memory,
             Configuration configuration,
-            Changes changes) {
+            Changes changes,
+            ArchiveRequests requests) {
+        this.requests = requests;
         this.time = time;
         this.memory = memory;
         this.configuration = configuration;
@@ -142,7 +145,11 @@ public final class ServerStart {
             locks.releaseSockets(parameters);
             ServerLog log = ServerLog.openAt(instance.serverLog());
             OsProcess process = launch(instance, parameters, fence);
-            return process == null ? died(log) : awaitReady(instance, process, log, by);
+            if (process == null) {
+                return died(log);
+            }
+            requests.launched(instance, process);
+            return awaitReady(instance, process, log, by);
         } catch (IOException e) {
             return blocked(e, fence);
         }
@@ -172,7 +179,6 @@ public final class ServerStart {
                 new Backlog(instance).record();
                 new CopyMark(instance.data).keep();
                 AbandonedWal.erase(instance, Map.of());
-                new RestoreGate(instance.data).reset();
                 if (instance.data.hasBackupLabel()
                         && RecoverySettings.readsArchive(
                                 instance.settings, memory.ordered.cluster())) {

@@ -12,7 +12,6 @@ import io.tamada.pg.process.Job;
 import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.storage.RestoreGate;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -96,10 +95,6 @@ public final class TargetTimeline {
         }
         HistoryFiles files = new HistoryFiles(instance.data);
         int own = ownTimeline(files, control);
-        if (own > 1 && !files.exists(own)) {
-            // Without that file the server would take its timeline for one without ancestors.
-            new RestoreGate(instance.data).open();
-        }
         fetch(
                 instance,
                 recovery.parameters().getOrDefault("restore_command", ""),

@@ -1,19 +1,24 @@
 #!/bin/sh
-# Written by Tamada. A standby runs its restore_command through this script, so that the archive
-# neither delays nor replaces the WAL that the standby has.
+# Written by Tamada. A standby runs its restore_command through this script, which answers as that
+# command does, with three exceptions:
+#
+#   - A segment with less WAL than the standby's own file of that name is refused.
+#   - The segment of a parent timeline is cut at the fork point.
+#   - A request that the agent gives up ends with status 1, instead of stopping the server.
 #
 # Arguments: the name of a WAL file, the path to restore it to, and the restore_command.
-# Exit status 1 makes PostgreSQL read its own file, and then try the stream.
+# Exit status 1 makes PostgreSQL read its own file.
 
-# pg_rewind, and a point-in-time recovery from a copy of this directory, need the archive as it is.
+# pg_rewind, and a point-in-time recovery from a copy of this directory, get the command as it is.
 case $2 in
 pg_wal/RECOVERY* | pg_xlog/RECOVERY*) ;;
 *) exec /bin/sh -c "$3" ;;
 esac
 if [ -e recovery.signal ] && [ ! -e standby.signal ]; then
     exec /bin/sh -c "$3"
-elif [ -e recovery.conf ] && ! grep -q standby_mode recovery.conf; then
-    exec /bin/sh -c "$3"
+elif [ -e recovery.conf ]; then
+    grep -q standby_mode recovery.conf
+    [ $? != 1 ] || exec /bin/sh -c "$3"
 fi
 
 # PostgreSQL empties this directory when recovery begins, and backups omit its contents.
@@ -37,46 +42,30 @@ has_page() {
     [ "$(number "$1" 8 $(($3 + 8)))" = $(($2 + $3)) ]
 }
 
-# Whether the standby has all of segment $1, because it has begun the next.
-has_all() (
-    [ -f "$gate_own" ] || exit 1
-    size=$(wc -c <"$gate_own")
-    [ "$size" -gt 0 ] || exit 1
-    next=$(($(position "$1" "$size") + size))
-    name=$(printf %.8s%08X%08X "$1" $((next >> 32)) $(((next & 0xFFFFFFFF) / size)))
-    has_page "${gate_own%/*}/$name" "$next" 0
+# Prints how many bytes of segment $1, whose size is $2, precede the end of its timeline in the
+# history that the server follows.
+before_fork() (
+    keep=$2
+    history=${gate_own%/*}/${gate_first%????????????????}.history
+    if [ "$gate_first" != "$1" ] && [ -f "$history" ]; then
+        while read -r parent end _; do
+            case $parent in '' | *[!0-9]*) continue ;; esac
+            # After a recovery to an earlier point, a later timeline can fork off first.
+            [ "$parent" -ge $((0x${1%????????????????})) ] || continue
+            end=$(((0x${end%/*} << 32) + 0x${end#*/} - $(position "$1" "$2")))
+            [ "$end" -ge "$keep" ] || keep=$end
+        done <"$history"
+    fi
+    echo "$keep"
 )
 
-# Counts a request. PostgreSQL asks for a segment again only when its own file and the stream have
-# failed. The first repetition can also be for a record that began there.
-is_repeated() {
-    ! echo "$1" >>"$gate_state.asked" || [ "$(grep -c "$1" "$gate_state.asked")" -ge 3 ]
-}
-
-# PostgreSQL falls back on the segment of an earlier timeline, and replays it past the fork point.
-# So this erases from the copy $2 of segment $1 whatever follows the end of its timeline.
-cut_at_fork() (
-    size=$(wc -c <"$2")
-    keep=$size
-    history=${2%/*}/${gate_first%????????????????}.history
-    [ "$gate_first" != "$1" ] && [ -f "$history" ] || exit 0
-    while read -r parent end _; do
-        if [ "$parent" = $((0x${1%????????????????})) ]; then
-            keep=$(((0x${end%/*} << 32) + 0x${end#*/} - $(position "$1" "$size")))
-        fi
-    done <"$history"
-    [ "$keep" -lt "$size" ] || exit 0
-    # A new file, because the command may have made a link into the archive.
-    [ "$keep" -gt 0 ] && { head -c "$keep" "$2" && head -c $((size - keep)) /dev/zero; } >"$2.cut" &&
-        mv "$2.cut" "$2"
-)
-
-# Whether the copy $2 of segment $1 has any WAL that the standby's own file lacks.
-adds_wal() (
+# Whether the standby's own file has all WAL of the copy $2 of segment $1, and is not the same file.
+lacks_wal() (
     size=$(wc -c <"$2")
     start=$(position "$1" "$size")
-    has_page "$gate_own" "$start" 0 || exit 0
-    has_page "$2" "$start" 0 || exit 1
+    has_page "$gate_own" "$start" 0 || exit 1
+    has_page "$2" "$start" 0 || exit 0
+    [ "$(cksum <"$2")" != "$(cksum <"$gate_own")" ] || exit 1
     page=$(number "$2" 4 36)
     last=0
     beyond=$((size / page))
@@ -92,42 +81,57 @@ adds_wal() (
             [ "$byte" = 0 ] || length=$offset
         done
     fi
-    [ "$(head -c "$length" "$2" | cksum)" != "$(head -c "$length" "$gate_own" | cksum)" ]
+    [ "$(head -c "$length" "$2" | cksum)" = "$(head -c "$length" "$gate_own" | cksum)" ]
 )
 
-[ ! -e "$gate_state.closed" ] || exit 1
-case $1 in
-*.history)
-    [ -e "$gate_state.open" ] || exit 1
-    ;;
-*)
-    # PostgreSQL asks for a segment on each timeline of its history, the latest first.
-    gate_first=
-    [ ! -f "$gate_state.first" ] || read -r gate_first <"$gate_state.first"
-    if [ "${gate_first#????????}" != "${1#????????}" ] ||
-        [ $((0x${gate_first%????????????????})) -lt $((0x${1%????????????????})) ]; then
-        gate_first=$1
-        echo "$1" >"$gate_state.first"
-    fi
-    if [ ! -e "$gate_state.open" ]; then
-        ! is_repeated "$1" || : >"$gate_state.open"
+# Makes the first $3 of the $4 bytes of the copy $2 the standby's own segment $1. If PostgreSQL
+# restored it, archive_mode = always would archive it, and the archive would refuse it for good.
+keep_cut() (
+    cut=$2.cut
+    status=${2%/*}/archive_status/$1
+    # A new file, because the command may have made a link into the archive.
+    [ "$(number "$2" 4 32)" = "$4" ] &&
+        { head -c "$3" "$2" && head -c $(($4 - $3)) /dev/zero; } >"$cut" &&
+        ! lacks_wal "$1" "$cut" &&
+        true >"$status.done" && rm -f "$status.ready" &&
+        sync "$cut" "${status%/*}" && mv "$cut" "$gate_own" && sync "${2%/*}"
+    rm -f "$cut"
+)
+
+# Runs in a process of its own, which the agent kills to give up the request.
+request() (
+    /bin/sh -c "$3" || exit
+    case $1 in *.history) exit 0 ;; esac
+    # PostgreSQL judges a file that is missing or empty.
+    [ -s "$2" ] || exit 0
+    size=$(wc -c <"$2")
+    keep=$(before_fork "$1" "$size")
+    if [ "$keep" -lt "$size" ]; then
+        # PostgreSQL falls back on the segment of a parent timeline, and would replay all of it.
+        [ "$keep" -le 0 ] || keep_cut "$1" "$2" "$keep" "$size"
         exit 1
     fi
-    ! has_all "$1" || is_repeated "$1" || exit 1
-    ;;
-esac
+    ! lacks_wal "$1" "$2"
+)
 
-/bin/sh -c "$3"
-gate_status=$?
+# A recovery asks for a segment on each timeline of the history that it follows, the latest first.
 case $1 in
 *.history) ;;
 *)
-    if [ $gate_status = 0 ] && [ -f "$2" ]; then
-        { cut_at_fork "$1" "$2" && adds_wal "$1" "$2"; } || gate_status=1
+    gate_recovery=
+    gate_first=
+    [ ! -f "$gate_state.first" ] || read -r gate_recovery gate_first <"$gate_state.first"
+    if [ "$gate_recovery ${gate_first#????????}" != "$PPID ${1#????????}" ] ||
+        [ $((0x${gate_first%????????????????})) -lt $((0x${1%????????????????})) ]; then
+        gate_first=$1
+        echo "$PPID $1" >"$gate_state.first"
     fi
     ;;
 esac
-# The agent removes this file before it kills the programs of a request. PostgreSQL would shut down
-# on the exit status of a killed program.
-[ -e "$gate_state.open" ] || exit 1
+
+# The agent removes this file before it kills the request.
+true >"$gate_state.open"
+request "$@"
+gate_status=$?
+[ $gate_status -le 128 ] || [ -e "$gate_state.open" ] || exit 1
 exit $gate_status

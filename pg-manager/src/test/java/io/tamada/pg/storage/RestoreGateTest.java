@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ class RestoreGateTest {
     void install() throws IOException {
         data = folder.resolve("it's 100% data");
         archive = Files.createDirectory(folder.resolve("archive"));
-        Files.createDirectories(data.resolve("pg_wal"));
+        Files.createDirectories(data.resolve("pg_wal/archive_status"));
         Files.createDirectory(data.resolve("pg_snapshots"));
         Files.createFile(data.resolve("standby.signal"));
         gate = new RestoreGate(new DataDirectory(data));
@@ -51,7 +52,7 @@ class RestoreGateTest {
         for (int page = 0; page < SIZE; page += PAGE) {
             wal.putLong(page + 8, start + page);
         }
-        wal.putInt(36, PAGE);
+        wal.putInt(32, SIZE).putInt(36, PAGE);
         System.arraycopy(wal.array(), 0, bytes, 0, length);
         return bytes;
     }
@@ -75,6 +76,7 @@ class RestoreGateTest {
         // The standby's WAL, the archive's, whether older WAL follows that, and the result.
         "50000, 49990, false, false",
         "50000, 50000, false, false",
+        "1048576, 1048576, false, true",
         "50000, 50010, false, true",
         "50000, 20000, false, false",
         "50000, 20000, true, false",
@@ -85,27 +87,23 @@ class RestoreGateTest {
         "1048570, 1048576, false, true",
         "0, 100, false, true"
     })
-    void theArchivesFileIsUsedOnlyIfItAddsWal(int own, int theirs, boolean recycled, boolean used)
+    void theArchivesFileIsRefusedIfItHasLessWal(int own, int theirs, boolean recycled, boolean used)
             throws Exception {
         Files.write(data.resolve("pg_wal").resolve(SEGMENT), segment(START, own, true));
         Files.write(archive.resolve(SEGMENT), segment(START, theirs, recycled));
-        gate.open();
 
         assertThat(restores(SEGMENT)).isEqualTo(used);
     }
 
     @Test
-    void aCompleteSegmentIsFetchedOnlyIfTheStandbyCannotReadIt() throws Exception {
+    void aDamagedSegmentIsReplacedAtTheFirstRequest() throws Exception {
         byte[] damaged = segment(START, SIZE, false);
         damaged[30_000]++;
         Files.write(data.resolve("pg_wal").resolve(SEGMENT), damaged);
         Files.write(
                 data.resolve("pg_wal/000000010000000100000004"), segment(START + SIZE, 99, true));
         Files.write(archive.resolve(SEGMENT), segment(START, SIZE, false));
-        gate.open();
 
-        assertThat(restores(SEGMENT)).isFalse();
-        assertThat(restores(SEGMENT)).isFalse();
         assertThat(restores(SEGMENT)).isTrue();
     }
 
@@ -115,12 +113,12 @@ class RestoreGateTest {
         Files.write(archive.resolve(SEGMENT), abandoned);
         Files.write(archive.resolve("000000010000000100000004"), segment(START + SIZE, 99, false));
         Files.writeString(data.resolve("pg_wal/00000002.history"), "1\t1/305000\tno target\n");
-        gate.open();
 
         assertThat(restores("000000020000000100000003")).isFalse();
-        assertThat(restores(SEGMENT)).isTrue();
-        assertThat(data.resolve(TARGET))
+        assertThat(restores(SEGMENT)).as("PostgreSQL would archive a restored file").isFalse();
+        assertThat(data.resolve("pg_wal/" + SEGMENT))
                 .hasBinaryContent(Arrays.copyOf(Arrays.copyOf(abandoned, 0x5000), SIZE));
+        assertThat(data.resolve("pg_wal/archive_status/" + SEGMENT + ".done")).exists();
         assertThat(archive.resolve(SEGMENT)).hasBinaryContent(abandoned);
         assertThat(restores("000000020000000100000004")).isFalse();
         assertThat(restores("000000010000000100000004")).isFalse();
@@ -130,23 +128,84 @@ class RestoreGateTest {
     }
 
     @Test
-    void aHeldGateOpensByItselfAndAClosedOneDoesNot() throws Exception {
+    void everyRequestReachesTheArchive() throws Exception {
         Files.write(archive.resolve(SEGMENT), segment(START, SIZE, false));
-        for (int request = 0; request < 3; request++) {
-            assertThat(gate.isOpen()).isFalse();
-            assertThat(restores(SEGMENT)).isFalse();
-        }
-        assertThat(restores(SEGMENT)).isTrue();
+        Files.writeString(archive.resolve("00000002.history"), "1\t1/305000\tno target\n");
 
-        gate.close();
-        for (int request = 0; request < 5; request++) {
-            assertThat(restores(SEGMENT)).isFalse();
+        assertThat(run("cp " + archive + "/%f %p", "00000002.history", "pg_wal/RECOVERYHISTORY"))
+                .isZero();
+        assertThat(restores(SEGMENT)).isTrue();
+    }
+
+    @Test
+    void aCopyWithoutTheScriptRunsTheCommand() throws Exception {
+        Files.write(archive.resolve(SEGMENT), segment(START, SIZE, false));
+        Files.delete(data.resolve("tamada.restore"));
+
+        assertThat(restores(SEGMENT)).isTrue();
+        assertThat(run("exit 200", SEGMENT, TARGET)).isEqualTo(200);
+    }
+
+    /// `pg_rewind` runs the first line of the setting, with an absolute path, in any directory.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            textBlock =
+                    """
+                    pg data       | echo %f >"%p"
+                    it's (data)   | echo %f >"%p"
+                    it's data     | echo "%%p \\"" '"' >/dev/null; echo %f >"%p.new" && mv "%p.new" "%p"
+                    $x "data" `x` | echo %f >'%p'
+                    $x data       | echo \\" >/dev/null; echo %f >'%p' # it's done
+                    pg data       | exec sh -c 'echo %f >"%p"'
+                    data          | ~echo %f >%p\n~
+                    data          | ~echo %f >%p\necho 'done'~
+                    """)
+    void pgRewindGetsEveryCommandAndPathThatWorksBare(String directory, String command)
+            throws Exception {
+        Path target = Files.createDirectory(folder.resolve(directory)).resolve(SEGMENT);
+        for (String setting : List.of(command, gate.wrap(command))) {
+            for (Path workingDirectory : List.of(folder, data)) {
+                Files.deleteIfExists(target);
+                String line = setting.lines().findFirst().orElseThrow();
+                Process process =
+                        new ProcessBuilder(
+                                        "/bin/sh",
+                                        "-c",
+                                        ArchiveCommands.fill(line, SEGMENT, target.toString()))
+                                .directory(workingDirectory.toFile())
+                                .start();
+
+                assertThat(process.waitFor()).as(setting).isZero();
+                assertThat(target).hasContent(SEGMENT);
+            }
         }
+        assertThat(RestoreGate.unwrap(gate.wrap(command))).isEqualTo(command);
+    }
+
+    @Test
+    void theSettingThatAnEarlierReleaseHasWrittenIsReadAndRuns() throws Exception {
+        String setting =
+                "exec /bin/sh '%s/tamada.restore' %%f %%p 'echo '\\''%%f'\\'' >%%p'"
+                        .formatted(data.toString().replace("'", "'\\''").replace("%", "%%"));
+        String target = "pg_wal/RECOVERYHISTORY";
+
+        assertThat(RestoreGate.unwrap(setting)).isEqualTo("echo '%f' >%p");
+        assertThat(
+                        new ProcessBuilder(
+                                        "/bin/sh",
+                                        "-c",
+                                        ArchiveCommands.fill(setting, "00000002.history", target))
+                                .directory(data.toFile())
+                                .start()
+                                .waitFor())
+                .isZero();
+        assertThat(data.resolve(target)).hasContent("00000002.history");
     }
 
     @Test
     void otherCallersGetTheArchiveAsItIs() throws Exception {
-        gate.close();
         assertThat(
                         run(
                                 "exit 7",
@@ -161,7 +220,6 @@ class RestoreGateTest {
     @Test
     void theCommandAndItsExitStatusAreUnchanged() throws Exception {
         String command = "printf '%%s' \"it's $((1 + 1))\" %f >said\nexit 200";
-        gate.open();
 
         assertThat(run(command, SEGMENT, TARGET)).isEqualTo(200);
         assertThat(data.resolve("said")).hasContent("it's 2" + SEGMENT);
@@ -171,11 +229,11 @@ class RestoreGateTest {
     @Test
     void aCommandThatPostgresWouldCutOffIsLeftAsItIs() throws IOException {
         String command = "fetch %f %p # " + "x".repeat(930);
-        Files.writeString(data.resolve("PG_VERSION"), "15\n");
+        Files.writeString(data.resolve("PG_VERSION"), "16\n");
         assertThat(gate.wrap(command)).isEqualTo(command);
         assertThat(gate.isBypassedBy(command, true)).isTrue();
 
-        Files.writeString(data.resolve("PG_VERSION"), "16\n");
+        Files.writeString(data.resolve("PG_VERSION"), "17\n");
         assertThat(gate.wrap(command)).isNotEqualTo(command);
         assertThat(gate.isBypassedBy(command, true)).isFalse();
         assertThat(gate.isBypassedBy(command, false)).as("from an included file").isTrue();

@@ -30,7 +30,7 @@ final class ArchiveMutants {
                 new Mutant(
                         "archive-hides-end-of-replay",
                         "a standby that keeps asking a slow archive counts as replaying",
-                        without(Safeguard.OWN_WAL_FIRST)),
+                        without(Safeguard.READS_END_OF_WAL)),
                 new Mutant(
                         "promotion-waits-for-archive",
                         "every promotion waits for each answer of the archive",

@@ -450,7 +450,7 @@ public final class PostgresServer {
     void followFrom(Upstream upstream) {
         data().upstream = upstream;
         if (!upstream.isNone()) {
-            restoreCommand.cancel();
+            restoreCommand.follows();
         }
         Replication old = source;
         // A reload stops the receiver even while replay has work.

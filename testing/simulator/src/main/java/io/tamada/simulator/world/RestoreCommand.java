@@ -12,8 +12,8 @@ public final class RestoreCommand {
     public enum Safeguard {
         /// The archive's file replaces the standby's only if it has more WAL.
         KEEPS_OWN_WAL,
-        /// The standby replays its own WAL first, and its agent learns when that is done.
-        OWN_WAL_FIRST
+        /// The agent learns from the files when the standby has replayed its own WAL.
+        READS_END_OF_WAL
     }
 
     private static final long SECONDS = PostgresServer.SECONDS;
@@ -50,16 +50,21 @@ public final class RestoreCommand {
 
     /// The server starts or stops.
     void reset() {
-        cancel();
+        round++;
+        busyUntilNanos = 0;
+        limitNanos = FIRST_LIMIT;
         hasStreamed = false;
         need = ArchiveNeed.UNKNOWN;
     }
 
-    /// The agent gives a new upstream its turn.
-    void cancel() {
-        round++;
-        busyUntilNanos = 0;
+    /// A new upstream waits for the running requests, unless they take too long.
+    void follows() {
         limitNanos = FIRST_LIMIT;
+        Archive archive = world.archive();
+        if (archive != null && archive.requestNanos() > limitNanos) {
+            round++;
+            busyUntilNanos = Math.min(busyUntilNanos, world.scheduler().nowNanos() + limitNanos);
+        }
     }
 
     void streams() {
@@ -76,7 +81,7 @@ public final class RestoreCommand {
     boolean hidesEndOfReplay() {
         Archive archive = world.archive();
         return archive != null
-                && !safeguards.contains(Safeguard.OWN_WAL_FIRST)
+                && !safeguards.contains(Safeguard.READS_END_OF_WAL)
                 && !hasStreamed
                 && REQUESTS_PER_ROUND * archive.requestNanos() >= SECONDS;
     }

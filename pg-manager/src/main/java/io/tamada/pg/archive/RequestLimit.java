@@ -1,0 +1,120 @@
+package io.tamada.pg.archive;
+
+import io.tamada.pg.wal.WalQueue;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which of a standby's requests to the archive are given up. It has no effects, and is
+/// told the time.
+///
+/// PostgreSQL takes a request that is given up for a file that is not archived. So nothing is given
+/// up before the standby has waited for [#FIRST]:
+///
+/// - After a request that took too long, the standby's own WAL and its stream get a *turn*, in
+///   which it waits for no request. The time allowed then doubles, so that a slow archive still
+///   delivers the WAL that only it has.
+/// - After that much waiting for copies of complete segments that it has, it reads its own.
+final class RequestLimit {
+
+    static final Duration FIRST = Duration.ofSeconds(2);
+
+    /// A turn ends this long after the standby last asked for another file.
+    static final Duration TURN = Duration.ofSeconds(3);
+
+    /// What the standby can do without the answer.
+    enum Need {
+        /// It has the complete segment.
+        HAS_FILE,
+
+        /// It may get further with its own WAL or a stream.
+        HAS_ALTERNATIVE,
+
+        /// It gains nothing, or would draw a conclusion that cannot be undone.
+        NEEDS_ANSWER
+    }
+
+    /// @param process identifies one run of the command
+    record Request(long process, String file, Need need) {}
+
+    private final Set<String> givenUpInTurn = new HashSet<>();
+    private long limitNanos = FIRST.toNanos();
+    private long turnEndNanos;
+    private String lastGivenUp = "";
+
+    private long waitedForCopiesNanos;
+    private String lastCopyGivenUp = "";
+
+    private @Nullable Request running;
+    private boolean runningIsGivenUp;
+    private long sinceNanos;
+    private long seenNanos;
+
+    /// The standby was started, has a new upstream, or streams.
+    void reset() {
+        limitNanos = FIRST.toNanos();
+        waitedForCopiesNanos = 0;
+        lastCopyGivenUp = "";
+    }
+
+    /// Whether the next request may be given up as soon as it is seen.
+    boolean isImpatient(long nowNanos) {
+        return (!givenUpInTurn.isEmpty() && nowNanos - turnEndNanos < 0)
+                || (hasWaitedForCopies() && nowNanos - seenNanos < FIRST.toNanos());
+    }
+
+    private boolean hasWaitedForCopies() {
+        return waitedForCopiesNanos >= FIRST.toNanos();
+    }
+
+    /// Called repeatedly while the request runs.
+    boolean givesUp(Request request, long nowNanos) {
+        if (running == null || running.process() != request.process()) {
+            sinceNanos = nowNanos;
+            runningIsGivenUp = false;
+        } else if (request.need() == Need.HAS_FILE) {
+            waitedForCopiesNanos += nowNanos - seenNanos;
+        }
+        running = request;
+        seenNanos = nowNanos;
+        if (request.need() == Need.NEEDS_ANSWER) {
+            return false;
+        }
+        runningIsGivenUp =
+                runningIsGivenUp || givesUpCopy(request) || givesUpForTurn(request, nowNanos);
+        return runningIsGivenUp;
+    }
+
+    /// A standby asks for a segment again if it could not read its own, and then needs the copy.
+    private boolean givesUpCopy(Request request) {
+        if (request.need() != Need.HAS_FILE
+                || !hasWaitedForCopies()
+                || request.file().compareTo(lastCopyGivenUp) <= 0) {
+            return false;
+        }
+        lastCopyGivenUp = request.file();
+        return true;
+    }
+
+    private boolean givesUpForTurn(Request request, long nowNanos) {
+        // Without a history file, the next segment could be from an abandoned timeline.
+        boolean inTurn =
+                !givenUpInTurn.isEmpty()
+                        && (nowNanos - turnEndNanos < 0
+                                || (WalQueue.isHistory(lastGivenUp)
+                                        && !WalQueue.isHistory(request.file())));
+        if (!inTurn) {
+            givenUpInTurn.clear();
+            if (nowNanos - sinceNanos < limitNanos) {
+                return false;
+            }
+            limitNanos *= 2;
+        }
+        if (givenUpInTurn.add(request.file())) {
+            turnEndNanos = nowNanos + TURN.toNanos();
+        }
+        lastGivenUp = request.file();
+        return true;
+    }
+}

@@ -1,0 +1,39 @@
+package io.tamada.pg.archive;
+
+import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ServerProcesses;
+import io.tamada.pg.storage.RestoreGate;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The request to the archive for which a standby's startup process waits.
+///
+/// @param file the name of the WAL file
+record RunningRequest(RestoreGate gate, OsProcess script, String file) {
+
+    /// Returns null if there is none, or if it does not run through the [RestoreGate].
+    static @Nullable RunningRequest of(PostgresInstance instance) {
+        OsProcess startup = ServerProcesses.listedStartup(instance);
+        for (OsProcess child : startup == null ? List.<OsProcess>of() : startup.listedChildren()) {
+            String file = RestoreGate.requestedBy(child.title());
+            if (file != null) {
+                return new RunningRequest(new RestoreGate(instance.data), child, file);
+            }
+        }
+        return null;
+    }
+
+    /// Ends the request as one for a file that is not archived. It misses a script that has not yet
+    /// begun its command, so callers repeat it.
+    void giveUp() throws IOException {
+        List<OsProcess> children = script.listedChildren();
+        if (!children.isEmpty()) {
+            gate.announceKill();
+            children.forEach(
+                    child -> ProcessHandle.of(child.pid()).ifPresent(CommandRunner::killTree));
+        }
+    }
+}

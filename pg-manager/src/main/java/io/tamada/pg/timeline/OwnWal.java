@@ -1,0 +1,76 @@
+package io.tamada.pg.timeline;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ServerProcesses;
+import io.tamada.pg.storage.ControlFile;
+import io.tamada.pg.storage.WalEnd;
+import java.io.IOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out from the files whether a standby has replayed the WAL that it started with.
+///
+/// A standby that has not tried a stream shows this only by waiting for WAL, and one that keeps
+/// asking a slow archive is never seen to wait. Thread-safe.
+public final class OwnWal {
+
+    private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
+
+    /// The end of the WAL when this recovery was first examined on this timeline.
+    private record End(OsProcess startup, Timeline timeline, Lsn position) {}
+
+    private volatile @Nullable End known;
+
+    /// @param timeline the one that is being replayed
+    /// @return false also if that is unknown
+    public boolean isReplayed(PostgresInstance instance, Timeline timeline, Lsn replayed)
+            throws InterruptedException {
+        OsProcess startup = ServerProcesses.listedStartup(instance);
+        if (startup == null) {
+            return false;
+        }
+        End end = known;
+        if (end == null || !end.startup().equals(startup) || !end.timeline().equals(timeline)) {
+            Lsn position = read(instance, timeline, replayed);
+            if (position == null) {
+                return false;
+            }
+            end = new End(startup, timeline, position);
+            known = end;
+        }
+        return !replayed.isBefore(end.position());
+    }
+
+    private static @Nullable Lsn read(PostgresInstance instance, Timeline timeline, Lsn replayed)
+            throws InterruptedException {
+        ControlFile.Read control = instance.control.recent(CONTROL_WAIT);
+        if (control == null) {
+            return null;
+        }
+        try {
+            // A recovery that is kept on one timeline never reads a later one.
+            String target = instance.files.writtenRecoverySetting("recovery_target_timeline");
+            int last =
+                    target.matches("\\d{1,9}")
+                            ? Integer.parseInt(target)
+                            : new HistoryFiles(instance.data).newestWithWal();
+            Lsn end = replayed;
+            for (int number = timeline.value(); number <= last; number++) {
+                Lsn found =
+                        new WalEnd(
+                                        instance.data.walDirectory(),
+                                        Timeline.of(number),
+                                        control.segmentSize(),
+                                        control.pageSize())
+                                .after(end);
+                end = found == null ? end : Lsn.max(end, found);
+            }
+            return end;
+        } catch (IOException _) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.tamada.pg;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.pg.storage.ConfigFiles;
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Operates a server with PostgreSQL's own programs, as an operator does who has no agent.
+record BareServer(TestServer server) {
+
+    private boolean hasSignalFiles() {
+        return new DataDirectory(server.data()).version().atLeast(120_000);
+    }
+
+    void cloneFrom(TestServer source) {
+        succeed("pg_basebackup", "-c", "fast", "-X", "stream", "-d", conninfo(source));
+    }
+
+    void rewindFrom(TestServer source) {
+        succeed("pg_rewind", "--source-server", conninfo(source) + " dbname=postgres");
+    }
+
+    /// @param upstream null if it reads only the archive
+    void configureStandby(String restoreCommand, @Nullable TestServer upstream) throws IOException {
+        StringBuilder text = new StringBuilder();
+        ConfigFiles.line(text, "restore_command", restoreCommand);
+        ConfigFiles.line(text, "recovery_target_timeline", "latest");
+        ConfigFiles.line(text, "primary_conninfo", upstream == null ? "" : conninfo(upstream));
+        if (hasSignalFiles()) {
+            append(text);
+            Files.writeString(server.data().resolve("standby.signal"), "");
+        } else {
+            Files.writeString(server.data().resolve("recovery.conf"), text + "standby_mode = on\n");
+        }
+    }
+
+    /// Makes a backup of a standby recover with the `restore_command` that it contains.
+    void configureRecovery() throws IOException {
+        if (hasSignalFiles()) {
+            Files.move(
+                    server.data().resolve("standby.signal"),
+                    server.data().resolve("recovery.signal"));
+        } else {
+            Path file = server.data().resolve("recovery.conf");
+            Files.writeString(file, Files.readString(file).replaceAll("(?m)^standby_mode.*", ""));
+        }
+    }
+
+    /// Gives a copy its own port and files, and these parameters.
+    void configure(Map<String, String> parameters) throws IOException {
+        StringBuilder text = new StringBuilder();
+        ConfigFiles.line(text, "port", Integer.toString(server.port));
+        ConfigFiles.line(text, "hba_file", server.data().resolve("pg_hba.conf").toString());
+        ConfigFiles.line(text, "ident_file", server.data().resolve("pg_ident.conf").toString());
+        parameters.forEach((name, value) -> ConfigFiles.line(text, name, value));
+        append(text);
+    }
+
+    private void append(CharSequence text) throws IOException {
+        Files.writeString(
+                server.data().resolve("postgresql.conf"), text, StandardOpenOption.APPEND);
+    }
+
+    /// Does not wait, because a standby may never accept connections.
+    void start() {
+        succeed("pg_ctl", "start", "-W", "-l", server.folder.resolve(server.name + ".out") + "");
+    }
+
+    void stop() {
+        succeed("pg_ctl", "stop", "-w", "-m", "fast");
+    }
+
+    /// Promotes the server as soon as it is in recovery.
+    void promote() {
+        TestServer.awaitTrue("a recovery", () -> run("pg_ctl", "promote", "-W") == 0);
+    }
+
+    private static String conninfo(TestServer source) {
+        Credentials role = source.settings().server().superuser;
+        return "host=127.0.0.1 port=%d user=%s password='%s'"
+                .formatted(
+                        source.port,
+                        role.username(),
+                        Objects.requireNonNull(role.password())
+                                .reveal()
+                                .replaceAll("['\\\\]", "\\\\$0"));
+    }
+
+    private void succeed(String program, String... arguments) {
+        assertThat(run(program, arguments))
+                .as(() -> program + ": " + ServerFixture.lines(output()))
+                .isZero();
+    }
+
+    private Path output() {
+        return server.folder.resolve("program.out");
+    }
+
+    private int run(String program, String... arguments) {
+        List<String> argv = new ArrayList<>();
+        argv.addAll(List.of(server.site().binaries.path(program), "-D", server.data().toString()));
+        argv.addAll(List.of(arguments));
+        try {
+            Process process =
+                    new ProcessBuilder(argv)
+                            .redirectErrorStream(true)
+                            .redirectOutput(output().toFile())
+                            .start();
+            assertThat(process.waitFor(TestServer.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .as("the end of %s", program)
+                    .isTrue();
+            return process.exitValue();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

@@ -1,0 +1,14 @@
+package io.tamada.pg;
+
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/// The same on the newest supported version.
+@Tag("full")
+class SameAsBareCommand19Test extends SameAsBareCommandTest {
+
+    @Override
+    Map<String, ?> version() {
+        return UnpackedServer.settings("19");
+    }
+}

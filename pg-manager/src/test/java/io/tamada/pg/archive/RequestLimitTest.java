@@ -1,0 +1,97 @@
+package io.tamada.pg.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.pg.archive.RequestLimit.Need;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class RequestLimitTest {
+
+    private static final String HISTORY = "00000002.history";
+    private static final long STEP_MILLIS = 100;
+    private static final long SILENT = 600_000;
+
+    private final RequestLimit limit = new RequestLimit();
+    private long nowMillis;
+    private long process;
+
+    private static String segment(int number) {
+        return "%08X%016X".formatted(1, number);
+    }
+
+    /// Returns how long the standby waits for a request that the archive answers after `millis`.
+    private long waits(String file, Need need, long millis) {
+        RequestLimit.Request request = new RequestLimit.Request(++process, file, need);
+        long waited = 0;
+        while (waited < millis && !limit.givesUp(request, Duration.ofMillis(nowMillis).toNanos())) {
+            waited += STEP_MILLIS;
+            nowMillis += STEP_MILLIS;
+        }
+        return waited;
+    }
+
+    private void endTurn() {
+        nowMillis += RequestLimit.TURN.toMillis();
+    }
+
+    @Test
+    void anArchiveThatAnswersInTimeIsAlwaysHeard() {
+        for (int round = 0; round < 100; round++) {
+            assertThat(waits(HISTORY, Need.HAS_ALTERNATIVE, 1900)).isEqualTo(1900);
+            assertThat(waits(segment(round), Need.HAS_ALTERNATIVE, 1900)).isEqualTo(1900);
+        }
+    }
+
+    @Test
+    void aSilentArchiveDelaysTheStreamOnce() {
+        assertThat(waits(HISTORY, Need.HAS_ALTERNATIVE, SILENT)).isEqualTo(2000);
+        for (int number = 0; number < 100; number++) {
+            nowMillis += 1000;
+            assertThat(waits(segment(number), Need.HAS_ALTERNATIVE, SILENT)).isZero();
+        }
+    }
+
+    @Test
+    void aSlowArchiveGetsMoreTimeUntilTheStandbyStreams() {
+        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, 7000)).isEqualTo(2000);
+        endTurn();
+        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, 7000)).isEqualTo(4000);
+        endTurn();
+        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, 7000)).isEqualTo(7000);
+        assertThat(waits(segment(2), Need.HAS_ALTERNATIVE, 7000)).isEqualTo(7000);
+
+        limit.reset();
+        assertThat(waits(segment(3), Need.HAS_ALTERNATIVE, 7000)).isEqualTo(2000);
+    }
+
+    @Test
+    void noSegmentIsAwaitedRightAfterAHistoryFileWasGivenUp() {
+        assertThat(waits(HISTORY, Need.HAS_ALTERNATIVE, 3000)).isEqualTo(2000);
+        endTurn();
+        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, 3000)).isZero();
+        endTurn();
+
+        assertThat(waits(HISTORY, Need.HAS_ALTERNATIVE, 3000)).isEqualTo(3000);
+        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, 3000)).isEqualTo(3000);
+    }
+
+    @Test
+    void anAnswerThatIsNeededIsAwaitedEvenInATurn() {
+        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, SILENT)).isEqualTo(2000);
+
+        assertThat(waits(segment(2), Need.NEEDS_ANSWER, SILENT)).isEqualTo(SILENT);
+    }
+
+    @Test
+    void theWaitForCopiesOfOwnSegmentsIsBoundedButADamagedOneIsFetched() {
+        long total = 0;
+        for (int number = 1; number <= 100; number++) {
+            total += waits(segment(number), Need.HAS_FILE, 800);
+        }
+
+        assertThat(total).isBetween(2000L, 3000L);
+        assertThat(waits(segment(100), Need.HAS_FILE, 800)).isEqualTo(800);
+        assertThat(waits(segment(101), Need.HAS_ALTERNATIVE, 800)).isEqualTo(800);
+    }
+}
