@@ -83,7 +83,13 @@ record BareServer(TestServer server) {
 
     /// Promotes the server as soon as it is in recovery.
     void promote() {
-        TestServer.awaitTrue("a recovery", () -> run("pg_ctl", "promote", "-W") == 0);
+        TestServer.awaitTrue(
+                "a recovery",
+                () ->
+                        run("pg_controldata") == 0
+                                && ServerFixture.lines(output()).stream()
+                                        .anyMatch(line -> line.endsWith(" in archive recovery")));
+        succeed("pg_ctl", "promote", "-W");
     }
 
     private static String conninfo(TestServer source) {
@@ -112,11 +118,9 @@ record BareServer(TestServer server) {
         argv.addAll(List.of(server.site().binaries.path(program), "-D", server.data().toString()));
         argv.addAll(List.of(arguments));
         try {
-            Process process =
-                    new ProcessBuilder(argv)
-                            .redirectErrorStream(true)
-                            .redirectOutput(output().toFile())
-                            .start();
+            ProcessBuilder builder = new ProcessBuilder(argv).redirectErrorStream(true);
+            builder.environment().put("LC_ALL", "C");
+            Process process = builder.redirectOutput(output().toFile()).start();
             assertThat(process.waitFor(TestServer.PATIENCE.toSeconds(), TimeUnit.SECONDS))
                     .as("the end of %s", program)
                     .isTrue();

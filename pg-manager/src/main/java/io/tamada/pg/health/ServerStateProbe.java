@@ -389,7 +389,7 @@ public final class ServerStateProbe {
         boolean hasReplayedOwn =
                 facts.received().isZero()
                         && timeline != null
-                        && restoresFromArchive(instance, facts)
+                        && (restoresFromArchive(instance, facts) || facts.version() < 100_000)
                         && ownWal.isReplayed(instance, timeline, facts.replayed());
         return new LocalPostgres.Standby(
                 server(facts, timeline),

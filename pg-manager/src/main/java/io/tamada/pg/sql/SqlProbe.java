@@ -222,7 +222,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
         String conninfo = version >= 120_000 ? "current_setting('primary_conninfo')" : "''";
         // A server that has not received anything yet has replayed all its WAL once it waits for
         // more.
-        String replayedAll = version >= 100_000 ? WAITS_FOR_WAL : "true";
+        String replayedAll = version >= 100_000 ? WAITS_FOR_WAL : "false";
         String archive = version >= 120_000 ? "current_setting('restore_command')" : "''";
         return """
         SELECT r.standby, s.system_identifier::text AS system_id, pg_postmaster_start_time() AS started, pg_conf_load_time()::text AS loaded,

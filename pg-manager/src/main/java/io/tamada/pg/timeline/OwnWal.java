@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds out from the files whether a standby has replayed the WAL that it started with.
 ///
-/// A standby that has not tried a stream shows this only by waiting for WAL, and one that keeps
-/// asking a slow archive is never seen to wait. Thread-safe.
+/// A standby that has not tried a stream shows this only by waiting for WAL. One that keeps asking
+/// a slow archive is never seen to wait, and PostgreSQL 9.6 does not show its waits. Thread-safe.
 public final class OwnWal {
 
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
