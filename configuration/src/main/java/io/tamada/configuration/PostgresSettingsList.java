@@ -132,7 +132,7 @@ final class PostgresSettingsList {
                                 local(
                                                 "postgresql.pgpass",
                                                 OPTIONAL_FILE,
-                                                "Password file that the agent writes for the PostgreSQL binaries.")
+                                                "Password file that the agent writes for replication. Two members must not name the same file. If it is not set, each member uses its own `~/tamada-ID.pgpass`, and keeps a copy in `~/pgpass` unless another cluster writes there.")
                                         .or("~/pgpass")
                                         .with(Effect.RESTART)
                                         .env("POSTGRESQL_PGPASS")));

@@ -167,6 +167,11 @@ final class ConfigWriter {
             throws IOException, InterruptedException {
         Parameters parameters = plan.parameters();
         if (recovery != null && !recovery.passfile().isEmpty()) {
+            Path common = instance.settings.commonPgpass;
+            if (common != null) {
+                // Users' scripts may read it, and so may a server that was started by Patroni.
+                Pgpass.updateCopy(common, instance.settings.pgpass, recovery.passfile());
+            }
             Pgpass.write(instance.settings.pgpass, recovery.passfile());
             passwords = recovery.passfile();
         } else if (instance.settings.replication.password() != null) {

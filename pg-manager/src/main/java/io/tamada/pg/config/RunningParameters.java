@@ -7,8 +7,10 @@ import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.storage.RestoreGate;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -164,9 +166,14 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
             throws SQLException {
         for (String name : List.of("primary_conninfo", "primary_slot_name")) {
             String wanted = recovery.parameters().getOrDefault(name, "");
-            // Keepalives are not worth a restart.
-            if (!ConnInfo.withoutKeepalives(wanted)
-                    .equals(ConnInfo.withoutKeepalives(inForce(instance, name)))) {
+            String present = inForce(instance, name);
+            // Neither another file with the same passwords nor keepalives are worth a restart.
+            String passfile = ConnInfo.value(present, "passfile");
+            if (passfile != null && Pgpass.has(Path.of(passfile), recovery.passfile())) {
+                wanted = ConnInfo.without(wanted, "passfile");
+                present = ConnInfo.without(present, "passfile");
+            }
+            if (!ConnInfo.withoutKeepalives(wanted).equals(ConnInfo.withoutKeepalives(present))) {
                 return false;
             }
         }

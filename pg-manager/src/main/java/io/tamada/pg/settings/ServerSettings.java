@@ -10,12 +10,14 @@ import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.LocalAddress;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.ServerAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +50,14 @@ public final class ServerSettings {
     public final @Nullable Path binDir;
     public final Map<String, String> binNames;
     public final @Nullable String customConf;
+
+    /// The password file of the WAL receiver.
     public final Path pgpass;
+
+    /// Patroni's default password file, which all clusters of a user have in common; null if
+    /// `postgresql.pgpass` is set.
+    public final @Nullable Path commonPgpass;
+
     public final @Nullable Path serverLog;
     public final ServerAddress listen;
     public final ServerAddress connectAddress;
@@ -111,9 +120,14 @@ public final class ServerSettings {
                         : Path.of(bin).toAbsolutePath();
         String custom = tree.text("custom_conf");
         customConf = custom == null || custom.isBlank() ? null : custom;
+        String passwords = tree.text("pgpass");
+        Path home = Path.of(System.getProperty("user.home", ".")).toAbsolutePath();
+        UUID member = UUID.nameUUIDFromBytes(dataDir.toString().getBytes(StandardCharsets.UTF_8));
         pgpass =
-                Path.of(tree.text("pgpass", System.getProperty("user.home", ".") + "/pgpass"))
-                        .toAbsolutePath();
+                passwords == null
+                        ? home.resolve("tamada-" + member + ".pgpass")
+                        : Path.of(passwords).toAbsolutePath();
+        commonPgpass = passwords == null ? home.resolve("pgpass") : null;
         String log = tree.text("server_log");
         serverLog = log == null ? null : Path.of(log).toAbsolutePath();
         listen = ServerAddress.parse("postgresql.listen", tree.text("listen", "localhost"));

@@ -4,8 +4,10 @@ import io.tamada.pg.Credentials;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A libpq connection string, built key by key and written in a fixed order.
@@ -100,6 +102,15 @@ public final class ConnInfo {
     /// it.
     public static String withoutKeepalives(String text) {
         return KEEPALIVES.matcher(text).replaceFirst("");
+    }
+
+    /// Returns a string from Tamada or Patroni without one of its values.
+    public static String without(String text, String key) {
+        return PAIR.matcher(text)
+                .results()
+                .filter(pair -> !pair.group(1).equals(key))
+                .map(MatchResult::group)
+                .collect(Collectors.joining(" "));
     }
 
     public ConnInfo without(String key) {

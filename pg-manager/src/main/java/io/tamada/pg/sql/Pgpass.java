@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes a libpq password file, which is never readable by other users.
 public final class Pgpass {
 
+    private static final String RESERVED = "# No upstream.\n";
+
     private Pgpass() {}
 
     /// The lines for one role on one address; empty without a password.
@@ -73,6 +75,31 @@ public final class Pgpass {
         }
     }
 
+    /// Keeps a copy of a member's file up to date, unless another cluster writes there. Patroni and
+    /// earlier releases replace the whole file, and depend on finding only their own lines.
+    ///
+    /// Must be called before the member's file gets these lines.
+    public static void updateCopy(Path copy, Path original, String lines) {
+        try {
+            if (Files.notExists(copy)
+                    || has(copy, RESERVED)
+                    || Files.mismatch(copy, original) < 0) {
+                write(copy, lines);
+            }
+        } catch (IOException _) {
+            // Replication does not depend on the copy.
+        }
+    }
+
+    /// Whether a file can be read, and has exactly these lines.
+    public static boolean has(Path file, String lines) {
+        try {
+            return Files.readString(file).equals(lines);
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /// A full disk has no room for a second file, but the block of this one can be written again. A
     /// reader that sees half of the change fails to log in once.
     private static void overwrite(Path file, String lines) throws IOException {
@@ -96,7 +123,7 @@ public final class Pgpass {
     public static void reserve(Path file) {
         try {
             if (Files.notExists(file)) {
-                write(file, "# No upstream.\n");
+                write(file, RESERVED);
             }
         } catch (IOException _) {
             // A standby reports this when it needs the file.
