@@ -302,7 +302,6 @@ static void detach(void) {
 
 // Runs the process that lowers the priority of busy sessions. It ends with the guard, and has a session of its own, so that its
 // work cannot use up the guard's share of the CPU. Its command line is replaced, so that nobody takes it for the guard.
-// One that is killed may leave sessions suspended, which the next one continues.
 static void keep_session_watch(char **arguments) {
     static const char name[] = "tamada-sessions";
     static pid_t watcher;
@@ -313,6 +312,8 @@ static void keep_session_watch(char **arguments) {
     }
     sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){0});
     prctl(PR_SET_NAME, name);
+    char state_file[PATH_MAX];
+    snprintf(state_file, sizeof state_file, "%s", record_path); // it points into the command line
     for (int i = 0; arguments[i]; i++) {
         size_t length = strlen(arguments[i]);
         memset(arguments[i], 0, length);
@@ -322,12 +323,11 @@ static void keep_session_watch(char **arguments) {
     }
     setsid();
     hold_recorded();
-    resume_sessions(held_postmaster());
     while (getppid() == guard) {
         bool unfinished = false;
         if (host_is_overloaded()) {
             hold_recorded();
-            int lowered = lower_busy_sessions(held_postmaster(), &unfinished);
+            int lowered = lower_busy_sessions(held_postmaster(), state_file, &unfinished);
             if (lowered > 0) {
                 log_line("WARNING", "lowered the CPU priority of %d sessions that overload this host", lowered);
             }

@@ -9,12 +9,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <sched.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 // With this many runnable sessions for each CPU, the agent gets at most an eighth of one.
@@ -24,8 +25,6 @@
 #define NICE_TEXT "10"
 // The kernel accepts one unprivileged change of an autogroup in this time.
 #define AUTOGROUP_PAUSE_MICROSECONDS 101000
-// Meanwhile the sessions are suspended for this part of that time. On an overloaded host they wait longer for a CPU anyway.
-#define SUSPENSION_MICROSECONDS 40000
 #define AUTOGROUP_ATTEMPTS 10
 #define SESSIONS_MAX 8192
 
@@ -43,12 +42,12 @@ bool host_is_overloaded(void) {
     return sscanf(text, "%*s %*s %*s %d", &runnable) == 1 && runnable >= limit();
 }
 
-// The title of a session has the address of its client: `[local]`, or one with a port in parentheses.
-static bool is_session(int pid, char state) {
+// The title of a session always has the address of its client: `[local]`, or one with a port in parentheses.
+static bool is_runnable_session(int pid) {
     char text[512];
     read_entry(pid, "stat", text, sizeof text);
     const char *name_end = strrchr(text, ')');
-    if (!name_end || name_end[1] != ' ' || name_end[2] != state) {
+    if (!name_end || name_end[1] != ' ' || name_end[2] != 'R') {
         return false;
     }
     read_entry(pid, "cmdline", text, sizeof text);
@@ -57,14 +56,27 @@ static bool is_session(int pid, char state) {
             (strstr(text, "parallel worker") || (client && !strstr(text, ": walsender ") && !strstr(text, ": wal sender ")));
 }
 
-// The state is a letter of proc_pid_stat(5).
-static int find_sessions(int postmaster, char state) {
+// Returns the PID of the backend through which the agent monitors the server; 0 if it has recorded none.
+static int agents_backend(const char *state_file) {
+    char path[PATH_MAX], text[16] = "";
+    struct stat status;
+    snprintf(path, sizeof path, "%s.backend", state_file);
+    int file = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+    if (file < 0) {
+        return 0;
+    }
+    bool valid = fstat(file, &status) == 0 && status.st_uid == geteuid() && read(file, text, sizeof text - 1) > 0;
+    close(file);
+    return valid ? atoi(text) : 0;
+}
+
+static int find_runnable_sessions(int postmaster, int except) {
     char path[64];
     snprintf(path, sizeof path, "/proc/%d/task/%d/children", postmaster, postmaster);
     FILE *children = fopen(path, "re");
     int count = 0;
     for (int pid; children && count < SESSIONS_MAX && fscanf(children, "%d", &pid) == 1;) {
-        if (is_session(pid, state)) {
+        if (pid != except && is_runnable_session(pid)) {
             sessions[count++] = pid;
         }
     }
@@ -72,28 +84,6 @@ static int find_sessions(int postmaster, char state) {
         fclose(children);
     }
     return count;
-}
-
-static void signal_sessions(int first, int count, int signal) {
-    for (int i = first; i < count; i++) {
-        kill(sessions[i], signal);
-    }
-}
-
-void resume_sessions(int postmaster) {
-    signal_sessions(0, find_sessions(postmaster, 'T'), SIGCONT);
-}
-
-// Gives the agent time while sessions wait for their turn to be lowered. Only SIGKILL can leave them suspended.
-static void wait_for_next_group(int first, int count) {
-    sigset_t all, before;
-    sigfillset(&all);
-    sigprocmask(SIG_BLOCK, &all, &before);
-    signal_sessions(first, count, SIGSTOP);
-    usleep(SUSPENSION_MICROSECONDS);
-    signal_sessions(first, count, SIGCONT);
-    sigprocmask(SIG_SETMASK, &before, NULL);
-    usleep(AUTOGROUP_PAUSE_MICROSECONDS - SUSPENSION_MICROSECONDS);
 }
 
 // Each PostgreSQL process has a session of its own. Outside a cgroup with a CPU controller the kernel may make that a group, and a
@@ -112,8 +102,8 @@ static bool lower_group(int pid) {
     return possible;
 }
 
-int lower_busy_sessions(int postmaster, bool *unfinished) {
-    int count = find_sessions(postmaster, 'R'), lowered = 0, attempts = 0;
+int lower_busy_sessions(int postmaster, const char *state_file, bool *unfinished) {
+    int count = find_runnable_sessions(postmaster, agents_backend(state_file)), lowered = 0, attempts = 0;
     if (count < limit()) {
         count = 0;
     }
@@ -126,7 +116,7 @@ int lower_busy_sessions(int postmaster, bool *unfinished) {
     for (int i = 0; enabled[0] == '1' && i < count && attempts < AUTOGROUP_ATTEMPTS; i++) {
         if (lower_group(sessions[i])) {
             attempts++;
-            wait_for_next_group(i + 1, count);
+            usleep(AUTOGROUP_PAUSE_MICROSECONDS);
         }
     }
     *unfinished = attempts == AUTOGROUP_ATTEMPTS;

@@ -14,11 +14,13 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.RuntimeFiles;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.server.Usage;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -357,15 +359,22 @@ class BusyServerTest extends ServerFixture {
     }
 
     @Test
-    void sessionsThatOverloadTheHostGiveWayToTheAgent() throws SQLException, InterruptedException {
+    void sessionsThatOverloadTheHostGiveWayToTheAgent() throws Exception {
         TestServer one = server("one");
         one.bootstrap();
-        int count = 8 * Runtime.getRuntime().availableProcessors() + 2;
+        int count = 8 * Runtime.getRuntime().availableProcessors() + 3;
         Assumptions.assumeTrue(count < 90, "too many CPUs to overload");
         List<Connection> clients = new ArrayList<>();
         List<OsProcess> backends = new ArrayList<>();
         OsProcess checkpointer = one.process(CHECKPOINTER);
         int usual = nice(checkpointer);
+        one.primary();
+        Path record = RuntimeFiles.backend(one.data());
+        assertThat(
+                        one.sql(
+                                "SELECT state FROM pg_stat_activity WHERE pid = "
+                                        + lines(record).getFirst()))
+                .isEqualTo("idle");
         for (int i = 0; i < count; i++) {
             clients.add(connect(one));
             backends.add(
@@ -377,6 +386,9 @@ class BusyServerTest extends ServerFixture {
                                                             clients.getLast(),
                                                             "SELECT pg_backend_pid()"))))));
         }
+        // The agent's backend is seldom runnable, so a busy one takes its place.
+        OsProcess agents = backends.removeLast();
+        Files.writeString(record, agents.pid() + "\n");
         clients.forEach(client ->
                 Thread.startVirtualThread(() -> {
                     try {
@@ -390,40 +402,13 @@ class BusyServerTest extends ServerFixture {
                 LeaseGuard.start(LeaseGuard.Mode.ON, one.data(), "postgres", TestServer.TIME)) {
             TestServer.awaitTrue(
                     "lower priorities",
-                    () -> backends.stream().allMatch(backend -> nice(backend) >= 10));
+                    () -> {
+                        assertThat(backends).noneMatch(backend -> Usage.of(backend).isStopped());
+                        return backends.stream().allMatch(backend -> nice(backend) >= 10);
+                    });
         }
 
-        assertThat(nice(checkpointer)).isEqualTo(usual);
-    }
-
-    @Test
-    void aKilledProcessLeavesNoSessionSuspended() throws SQLException, InterruptedException {
-        TestServer one = server("one");
-        one.bootstrap();
-        try (Connection client = connect(one);
-                LeaseGuard _ =
-                        LeaseGuard.start(
-                                LeaseGuard.Mode.ON, one.data(), "postgres", TestServer.TIME)) {
-            OsProcess backend = one.process("SELECT " + Sql.one(client, "SELECT pg_backend_pid()"));
-            TestServer.awaitTrue("the process", () -> !sessionWatchers().isEmpty());
-            List<ProcessHandle> watchers = sessionWatchers();
-            backend.signal(Signal.STOP);
-
-            watchers.forEach(ProcessHandle::destroyForcibly);
-
-            assertThat(client.isValid(60)).isTrue();
-            TestServer.awaitTrue("another process", () -> !watchers.containsAll(sessionWatchers()));
-        }
-    }
-
-    private static List<ProcessHandle> sessionWatchers() {
-        return ProcessHandle.current()
-                .descendants()
-                .filter(process -> {
-                    OsProcess found = OsProcess.of(process.pid());
-                    return found != null && found.title().startsWith("tamada-sessions");
-                })
-                .toList();
+        assertThat(List.of(nice(checkpointer), nice(agents))).containsOnly(usual);
     }
 
     private static int nice(OsProcess process) {

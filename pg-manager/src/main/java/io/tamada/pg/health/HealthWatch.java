@@ -5,6 +5,7 @@ import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.BackendRecord;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.Changes;
@@ -28,6 +29,7 @@ public final class HealthWatch {
     private final MissingWalDetector walDetector;
     private final Supplier<PostgresInstance> instance;
     private final ConnectionCheck connections;
+    private final BackendRecord backend = new BackendRecord();
     private volatile @Nullable PostgresTask task;
     private volatile @Nullable ProgressMeter meter;
     private boolean starting;
@@ -71,6 +73,8 @@ public final class HealthWatch {
     }
 
     public void update(LocalPostgres seen) {
+        PostgresInstance now = instance.get();
+        backend.update(now.data.root(), now.sql.backendPid());
         health =
                 new ServerHealth(
                         connectionFailure(seen),

@@ -37,6 +37,12 @@ public final class RuntimeFiles {
         return Path.of(lease(dataDirectory) + ".watchdog");
     }
 
+    /// Returns the file with the PID of the agent's own backend. The lease guard derives the same
+    /// name.
+    public static Path backend(Path dataDirectory) {
+        return Path.of(lease(dataDirectory) + ".backend");
+    }
+
     /// Returns the record of [DataWriters].
     static Path writer(Path directory) {
         return Path.of(lease(directory) + ".writer");

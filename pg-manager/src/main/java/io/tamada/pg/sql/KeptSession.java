@@ -13,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
 
 /// The agent's persistent session on the local server. Monitoring, reconfiguration, slot
 /// maintenance and promotion use it, so they keep working when no connection is free or the
@@ -41,6 +42,7 @@ public final class KeptSession implements AutoCloseable {
     private final Executor threads = PlatformThreads.pool("kept-session");
     private final Semaphore turn = new Semaphore(1, true);
     private volatile @Nullable Connection connection;
+    private volatile int backendPid;
     private volatile boolean usesWalSender;
     private volatile boolean closed;
 
@@ -107,6 +109,7 @@ public final class KeptSession implements AutoCloseable {
             }
         }
         Connection opened = open();
+        backendPid = opened.unwrap(PGConnection.class).getBackendPID();
         connection = opened;
         if (closed) {
             drop();
@@ -140,6 +143,11 @@ public final class KeptSession implements AutoCloseable {
                 throw e;
             }
         }
+    }
+
+    /// Returns the PID of the session's backend without a query; 0 if no session is open.
+    public int backendPid() {
+        return connection == null ? 0 : backendPid;
     }
 
     /// Whether the session occupies a WAL sender, because no ordinary connection was free.
