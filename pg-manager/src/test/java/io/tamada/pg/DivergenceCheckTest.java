@@ -7,7 +7,12 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.pg.rewind.WalComparison;
 import io.tamada.pg.storage.BranchStart;
 import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class DivergenceCheckTest {
 
@@ -27,6 +32,20 @@ final class DivergenceCheckTest {
                                 DataDirectory.parseHistory("1\t0/3000000\tx\n"),
                                 DataDirectory.parseHistory("1\t0/3000000\tx\n2\t0/4000000\ty\n")))
                 .isNull();
+    }
+
+    @Test
+    void aHistoryFileIsReadWhateverTheEncodingOfItsReasons(@TempDir Path root) throws IOException {
+        Files.writeString(root.resolve("PG_VERSION"), "15\n");
+        Files.writeString(
+                Files.createDirectory(root.resolve("pg_wal")).resolve("00000002.history"),
+                "1\t0/3000000\tat restore point \"M\u00e4rz\"\n",
+                StandardCharsets.ISO_8859_1);
+
+        assertThat(new DataDirectory(root).history(Timeline.of(2)))
+                .isNotNull()
+                .extracting(history -> history.last().at())
+                .isEqualTo(Lsn.parse("0/3000000"));
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -12,8 +14,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +76,48 @@ class RestoredStandbyTest extends ServerFixture {
 
         assertThat(restored.manager.divergenceFrom(leader.upstream(), restored.soon()))
                 .isEqualTo(new Divergence.None());
+        restored.succeed(
+                new PostgresTask.StartStandby(leader.upstream(), false, TestServer.PATIENCE));
+
+        awaitRows(restored, "1,3");
+    }
+
+    /// The leader was heading for the second timeline, and was promoted before that began, as in a
+    /// second point-in-time recovery to an earlier point. Its history then has decreasing
+    /// positions.
+    @Test
+    void itLeavesATimelineAtTheEarliestLaterSwitchPoint() throws Exception {
+        Path archive = Files.createDirectory(folder.resolve("archive"));
+        TestServer first = server("first");
+        TestServer abandoned = server("abandoned");
+        TestServer leader = server("leader");
+        TestServer ahead = server("ahead");
+        TestServer restored = reading("restored", "cp " + archive + "/%f %p");
+        first.bootstrap();
+        first.sql("CREATE TABLE public.t (x int)");
+        restored.succeed(new PostgresTask.Clone(first.upstream(), false));
+        Stream.of(abandoned, leader, ahead).forEach(standby -> standby.cloneAndStart(first));
+        first.sql("INSERT INTO public.t VALUES (1)");
+        awaitRows(leader, "1");
+        leader.succeed(FAST);
+        first.sql("INSERT INTO public.t VALUES (2)");
+        archive(first, archive);
+        awaitRows(ahead, "1,2");
+        abandoned.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        archive(abandoned, archive);
+        String history = HistoryFiles.name(2);
+        Files.copy(archive.resolve(history), leader.data().resolve("pg_wal").resolve(history));
+        leader.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        leader.sql("SELECT pg_promote()");
+        assertThat(Objects.requireNonNull(leader.primary().history()).switches())
+                .extracting(TimelineHistory.Switch::at)
+                .hasSize(2)
+                .isSortedAccordingTo(Comparator.reverseOrder());
+        leader.sql("SELECT pg_create_physical_replication_slot('restored', true)");
+        leader.sql("INSERT INTO public.t VALUES (3)");
+
+        assertThat(ahead.manager.divergenceFrom(leader.upstream(), ahead.soon()))
+                .isInstanceOf(Divergence.Diverged.class);
         restored.succeed(
                 new PostgresTask.StartStandby(leader.upstream(), false, TestServer.PATIENCE));
 

@@ -93,7 +93,7 @@ public record Eligibility(
         TimelineHistory history = view.history();
         return acknowledged == null || history == null || settings.checkTimeline()
                 ? null
-                : history.switches().stream()
+                : history.effective().switches().stream()
                         .filter(end -> !acknowledged.isAfter(end.at()))
                         .findFirst()
                         .orElse(null);

@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,26 @@ public record TimelineHistory(List<Switch> switches) {
     /// Returns the current timeline according to this history: the last ended timeline plus one.
     public Timeline current() {
         return switches.isEmpty() ? Timeline.FIRST : Timeline.of(last().parent().value() + 1);
+    }
+
+    /// Returns this history with each timeline ending where the WAL really leaves it.
+    ///
+    /// A recovery that follows a later timeline, and ends before it begins, still names it as its
+    /// parent. The switch points then decrease. PostgreSQL assigns a position to the latest
+    /// timeline that begins at or before it, so a timeline ends no later than any that follows.
+    /// What is stored or published keeps the positions of the file.
+    public TimelineHistory effective() {
+        List<Switch> ends = new ArrayList<>(switches);
+        for (int i = ends.size() - 2; i >= 0; i--) {
+            Switch end = ends.get(i);
+            Lsn limit = ends.get(i + 1).at();
+            if (end.at().isAfter(limit)) {
+                ends.set(
+                        i,
+                        new Switch(end.parent(), limit, end.reason(), end.time(), end.newLeader()));
+            }
+        }
+        return new TimelineHistory(ends);
     }
 
     public Switch last() {

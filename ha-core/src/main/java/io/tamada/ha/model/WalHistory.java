@@ -124,11 +124,17 @@ public final class WalHistory {
                 if (end == null) {
                     return Relation.UNKNOWN;
                 }
-                return end.isAfter(promotion.at()) ? Relation.FORKED : Relation.CONTAINED;
+                return later.leavesBefore(timeline, end) ? Relation.FORKED : Relation.CONTAINED;
             }
             left = promotion.timeline().value();
         }
         return Relation.UNKNOWN;
+    }
+
+    /// Any later promotion may be the earliest in the WAL: see [TimelineHistory#effective].
+    private boolean leavesBefore(int left, Lsn position) {
+        return promotions.stream()
+                .anyMatch(p -> p.timeline().value() > left && position.isAfter(p.at()));
     }
 
     private boolean conflictsWith(WalHistory other) {

@@ -92,6 +92,23 @@ class EligibilityTest {
     }
 
     @Test
+    void commitsAfterASecondRecoveryToAnEarlierPointNeedItsTimeline() {
+        view.history(
+                        new TimelineHistory(
+                                List.of(
+                                        new TimelineHistory.Switch(
+                                                Timeline.FIRST, Lsn.of(900), "", null, null),
+                                        new TimelineHistory.Switch(
+                                                Timeline.of(2), Lsn.of(500), "", null, null))))
+                .status(ClusterStatus.UNKNOWN.withOptime(Lsn.of(700)).withAcknowledged(Lsn.of(700)))
+                .sync(SyncState.of(MemberName.of("a"), List.of(B), 0));
+
+        assertThat(objections(Map.of("synchronous_mode", true), at(800, Timeline.FIRST)))
+                .extracting(Objection::reason)
+                .contains(Reason.OLD_TIMELINE, Reason.DIVERGED);
+    }
+
+    @Test
     void aStandbyClusterIgnoresTheHistory() {
         assertThat(
                         objections(

@@ -110,7 +110,7 @@ public final class ArchiveSupply {
             PostgresInstance instance, Place at, int newest, long size, int distance) {
         long number = Math.max(1, at.position().value() / size + distance);
         Timeline latest = Timeline.of(newest);
-        return WalSegment.name(instance.data.history(latest), latest, number, size);
+        return WalSegment.name(instance.data.effectiveHistory(latest), latest, number, size);
     }
 
     private static Problem problem(String cause, String remedy) {

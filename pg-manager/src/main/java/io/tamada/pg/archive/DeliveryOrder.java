@@ -50,7 +50,7 @@ final class DeliveryOrder {
     /// @param timeline 0 if it is unknown
     static DeliveryOrder on(PostgresInstance instance, int timeline, String restoreCommand) {
         TimelineHistory history =
-                timeline == 0 ? null : instance.data.history(Timeline.of(timeline));
+                timeline == 0 ? null : instance.data.effectiveHistory(Timeline.of(timeline));
         return new DeliveryOrder(
                 instance,
                 timeline,

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 record SwitchFiles(int timeline, List<String> needed, List<String> earlier, String later) {
 
     /// Returns the files for each switch, oldest first.
-    static List<SwitchFiles> of(TimelineHistory history, Timeline current, long segmentSize) {
+    static List<SwitchFiles> of(TimelineHistory written, Timeline current, long segmentSize) {
+        TimelineHistory history = written.effective();
         List<TimelineHistory.Switch> switches = history.switches();
         LongFunction<String> name =
                 number -> WalSegment.name(history, current, number, segmentSize);

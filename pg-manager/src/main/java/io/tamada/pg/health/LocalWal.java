@@ -68,7 +68,7 @@ public final class LocalWal {
             int newest = histories.newest(own.value());
             Timeline latest =
                     histories.forkOf(newest, own.value()) == null ? own : Timeline.of(newest);
-            TimelineHistory history = instance.data.history(latest);
+            TimelineHistory history = instance.data.effectiveHistory(latest);
             Path directory = instance.data.walDirectory();
             Map<Lsn, Timeline> written = new HashMap<>();
             for (String name : DataDirectory.names(directory, _ -> true)) {

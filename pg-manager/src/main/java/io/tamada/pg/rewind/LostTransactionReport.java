@@ -151,7 +151,8 @@ public final class LostTransactionReport {
             throws SQLException {
         Timeline ours = control.timeline();
         TimelineHistory known =
-                Objects.requireNonNullElse(instance.data.history(ours), TimelineHistory.EMPTY);
+                Objects.requireNonNullElse(
+                        instance.data.effectiveHistory(ours), TimelineHistory.EMPTY);
         // The end is known only after a clean shutdown. After a crash or on a standby, only the WAL
         // shows it.
         Lsn end =
@@ -270,7 +271,7 @@ public final class LostTransactionReport {
         Lsn from = fork.at();
         Timeline present = control.control().timeline();
         long segment = control.segmentSize();
-        TimelineHistory history = instance.data.history(present);
+        TimelineHistory history = instance.data.effectiveHistory(present);
         if (history != null) {
             for (TimelineHistory.Switch ended : history.switches()) {
                 if (!ended.parent().isBefore(fork.timeline()) && !ended.at().isBefore(from)) {

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Decides whether the local WAL is a prefix of a primary's history, from what was read on both.
 public record WalComparison(Local local, @Nullable TimelineHistory ours, Source source) {
 
+    public WalComparison {
+        ours = ours == null ? null : ours.effective();
+    }
+
     /// The end of the local WAL.
     ///
     /// @param inRecovery whether the data is a standby's; a primary's WAL ends with the shutdown
@@ -38,7 +42,12 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
     }
 
     public record Source(
-            String systemId, Timeline timeline, Lsn position, TimelineHistory history) {}
+            String systemId, Timeline timeline, Lsn position, TimelineHistory history) {
+
+        public Source {
+            history = history.effective();
+        }
+    }
 
     /// The first WAL of the local timeline, which both servers have written.
     public record Start(Lsn from, Lsn to) {}

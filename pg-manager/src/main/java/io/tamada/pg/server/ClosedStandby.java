@@ -160,7 +160,8 @@ public final class ClosedStandby {
             PostgresInstance instance, ControlFile.Read read, Timeline later, Lsn consistent)
             throws IOException {
         Timeline own = read.control().latestTimeline();
-        TimelineHistory history = own.isBefore(later) ? instance.data.history(later) : null;
+        TimelineHistory history =
+                own.isBefore(later) ? instance.data.effectiveHistory(later) : null;
         if (history == null
                 || history.switches().stream()
                         .noneMatch(fork ->

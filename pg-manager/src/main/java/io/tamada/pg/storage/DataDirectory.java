@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -281,10 +282,17 @@ public final class DataDirectory {
             Path file =
                     walDirectory()
                             .resolve(String.format(Locale.ROOT, "%08X.history", timeline.value()));
-            return parseHistory(Files.readString(file));
+            // A reason can hold the name of a restore point, in the encoding of any database.
+            return parseHistory(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
         } catch (IOException | IllegalArgumentException e) {
             return null;
         }
+    }
+
+    /// Returns the [effective][TimelineHistory#effective] history; null as for [#history].
+    public @Nullable TimelineHistory effectiveHistory(Timeline timeline) {
+        TimelineHistory written = history(timeline);
+        return written == null ? null : written.effective();
     }
 
     /// Each line: parent timeline, switch position and reason, with tabs between; `#` begins a

@@ -10,7 +10,7 @@ import java.sql.SQLException;
 ///
 /// @param systemId the system identifier of its cluster
 /// @param timeline its current timeline
-/// @param history the history of that timeline
+/// @param history the [effective][TimelineHistory#effective] history of that timeline
 /// @param position its current WAL position
 public record SourceHistory(
         String systemId, Timeline timeline, TimelineHistory history, Lsn position) {
@@ -36,7 +36,7 @@ public record SourceHistory(
                 identity.timeline(),
                 timeline == 1
                         ? TimelineHistory.EMPTY
-                        : DataDirectory.parseHistory(file(session, timeline)),
+                        : DataDirectory.parseHistory(file(session, timeline)).effective(),
                 identity.position());
     }
 

@@ -91,22 +91,28 @@ public final class HistoryFiles {
         } catch (IOException e) {
             // The next probe lists the segments again.
         }
-        TimelineHistory history = later > reported ? data.history(Timeline.of(later)) : null;
+        TimelineHistory history =
+                later > reported ? data.effectiveHistory(Timeline.of(later)) : null;
         if (history != null
                 && !history.isEmpty()
                 && isReal(later)
                 && end.isAfter(history.last().at())) {
             return later;
         }
-        history = reported > 1 ? data.history(Timeline.of(reported)) : null;
+        history = reported > 1 ? data.effectiveHistory(Timeline.of(reported)) : null;
         return history == null || history.isEmpty() || !end.equals(history.last().at())
                 ? reported
-                : history.last().parent().value();
+                : history.switches().stream()
+                        .filter(fork -> fork.at().equals(end))
+                        .mapToInt(fork -> fork.parent().value())
+                        .min()
+                        .orElse(reported);
     }
 
     /// Returns where the history of one timeline leaves another; null if it does not contain it.
     public @Nullable Lsn forkOf(int timeline, int ancestor) {
-        TimelineHistory history = isReal(timeline) ? data.history(Timeline.of(timeline)) : null;
+        TimelineHistory history =
+                isReal(timeline) ? data.effectiveHistory(Timeline.of(timeline)) : null;
         return history == null
                 ? null
                 : history.switches().stream()

@@ -52,7 +52,7 @@ public final class ResentSegment {
         try {
             int newest = files.newestWithWal();
             TimelineHistory history =
-                    files.isReal(newest) ? data.history(Timeline.of(newest)) : null;
+                    files.isReal(newest) ? data.effectiveHistory(Timeline.of(newest)) : null;
             long size = history == null || history.isEmpty() ? 0 : files.segmentSize();
             if (history == null || Long.bitCount(size) != 1) {
                 return;
