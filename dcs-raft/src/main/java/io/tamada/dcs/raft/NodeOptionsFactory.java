@@ -19,6 +19,13 @@ final class NodeOptionsFactory {
     private static final int SEGMENT_BYTES = 1 << 20;
     private static final int QUEUE = 1024;
 
+    /// A message takes entries until it has this many bytes, so it can exceed that by one entry.
+    private static final int MESSAGE_BYTES = 128 << 10;
+
+    /// The leader keeps each message in its heap, twice, until the voter has answered. With the
+    /// size above, this limits what a voter that is far behind can cost.
+    private static final int MESSAGES_IN_FLIGHT = 3;
+
     /// How often the library checks for reads that it failed to complete. It takes this interval
     /// from the option that later holds the election timeout jitter; see [RaftNode#startConsensus].
     private static final int FORGOTTEN_READERS_MILLIS = 10_000;
@@ -60,7 +67,9 @@ final class NodeOptionsFactory {
         options.setSyncMeta(true);
         options.setOpenStatistics(false);
         options.setDisruptorBufferSize(QUEUE);
-        options.setMaxReplicatorInflightMsgs(64);
+        options.setMaxBodySize(MESSAGE_BYTES);
+        // The library sends one message more than this option says.
+        options.setMaxReplicatorInflightMsgs(MESSAGES_IN_FLIGHT - 1);
         options.setMaxElectionDelayMs(FORGOTTEN_READERS_MILLIS);
         options.setElectionHeartbeatFactor(timing.heartbeatsPerElection());
         return options;
@@ -72,7 +81,7 @@ final class NodeOptionsFactory {
                 1, "raft-append", QUEUE * 4, true);
     }
 
-    static LogStorage log(RaftDirectory directory, SegmentLog.Appending appending) {
+    static SegmentLog log(RaftDirectory directory, SegmentLog.Appending appending) {
         return new SegmentLog(directory.log(), SEGMENT_BYTES, appending, directory.promises());
     }
 

@@ -6,10 +6,11 @@ import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
-import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import io.tamada.dcs.raft.log.SegmentLog;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Caller;
 import io.tamada.dcs.raft.wire.HeartbeatScaler;
@@ -50,8 +51,12 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
 
-    /// The number of entries between two snapshots. It limits the log to a few megabytes.
+    /// The number of entries between two snapshots. It limits the time that a start takes.
     private static final int SNAPSHOT_EVERY = 4096;
+
+    /// While the log is larger, every change is followed by a snapshot. It takes two to shorten the
+    /// log, because the library discards only the entries before the previous one.
+    private static final long LOG_BYTES_MAX = 4 << 20;
 
     private static final AlarmCode NOT_VOTING = AlarmCode.critical("dcs_voter_without_data");
 
@@ -78,7 +83,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private final Semaphore requestPermits = new Semaphore(REQUESTS_MAX);
     private final Caller consensusCaller;
     private final Caller storeCaller;
-    private final LogStorage log;
+    private final SegmentLog log;
     private final RaftMachine machine;
     private final RaftRequestHandler handler;
     private final GroupClient client;
@@ -463,7 +468,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     public void applied(int entries) {
         ticker.reconsider();
         sinceSnapshot += entries;
-        if (sinceSnapshot >= SNAPSHOT_EVERY) {
+        if (sinceSnapshot >= SNAPSHOT_EVERY || log.bytes() > LOG_BYTES_MAX) {
             sinceSnapshot = 0;
             snapshot();
         }
@@ -481,7 +486,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
             here.snapshot(status -> {
                 if (status.isOk()) {
                     directory.snapshotStored();
-                } else {
+                } else if (status.getRaftError() != RaftError.EBUSY) {
                     LOG.log(
                             System.Logger.Level.WARNING,
                             "raft: failed to take a snapshot: " + status.getErrorMsg());

@@ -54,6 +54,17 @@ class SnapshotTest {
         }
     }
 
+    @Test
+    void aFewLargeWritesDoNotLetTheLogGrow() throws Exception {
+        try (RaftGroup group = RaftGroup.started(1, Objects.requireNonNull(folder))) {
+            for (int i = 0; i < 60; i++) {
+                RaftGroupTest.write(group.store(0), "config", LargeLogs.VALUE);
+            }
+
+            LargeLogs.awaitSmall(group.directory(0), group.store(0));
+        }
+    }
+
     private static void writeMany(RaftStore store) throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<Object>> all = new ArrayList<>();

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -51,6 +52,7 @@ class VoterProcessTest {
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-Xmx48m",
+                                "-XX:+ExitOnOutOfMemoryError",
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
                                 "-cp",
@@ -108,6 +110,38 @@ class VoterProcessTest {
             process(i).destroy();
             assertThat(process(i).waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(process(i).exitValue()).isZero();
+        }
+    }
+
+    @Test
+    void aVoterReturnsToALogThatIsLargerThanTheHeap() throws Exception {
+        addresses = RaftGroup.freeAddresses(3);
+        RaftGroup group = RaftGroup.quick(addresses, base());
+        int away = (group.leader() + 1) % 3;
+        List<Integer> others = List.of((away + 1) % 3, (away + 2) % 3);
+        try (group) {
+            group.stop(away);
+            RaftGroupTest.write(group.store(others.getFirst()), "config", LargeLogs.VALUE);
+            group.silence(true);
+        }
+        for (int voter : others) {
+            LargeLogs.repeatLastLargeEntry(group.directory(voter), 120);
+        }
+
+        processes.addAll(Collections.nCopies(3, null));
+        for (int i = 0; i < 3; i++) {
+            start(i);
+        }
+
+        try (RaftStore client = group.client("secret")) {
+            RaftGroupTest.write(client, "after");
+            for (int voter : others) {
+                LargeLogs.awaitSmall(group.directory(voter), client);
+            }
+            assertThat(others).allMatch(voter -> process(voter).isAlive());
+            process(others.getFirst()).destroyForcibly().waitFor();
+            RaftGroupTest.write(client, "with the returned voter");
+            assertThat(RaftGroupTest.keys(client)).contains("config", "after");
         }
     }
 

@@ -112,6 +112,11 @@ final class SegmentFiles {
         return segments.isEmpty() ? firstIndex - 1 : segments.getLast().lastIndex();
     }
 
+    /// Returns the size of the files.
+    long bytes() {
+        return segments.stream().mapToLong(Segment::size).sum();
+    }
+
     boolean isEmpty() {
         return lastIndex() < firstIndex;
     }
@@ -196,11 +201,17 @@ final class SegmentFiles {
     }
 
     private void discardSegmentsBefore(long firstKept) throws IOException {
-        closeAll(discarded);
-        while (segments.size() > 1 && segments.get(1).firstIndex() <= firstKept) {
+        if (startsWithSegmentBefore(firstKept)) {
+            closeAll(discarded);
+        }
+        while (startsWithSegmentBefore(firstKept)) {
             discarded.add(segments.removeFirst());
             deleteFile(discarded.getLast());
         }
+    }
+
+    private boolean startsWithSegmentBefore(long index) {
+        return segments.size() > 1 && segments.get(1).firstIndex() <= index;
     }
 
     private void create(long index, boolean continues) throws IOException {

@@ -33,6 +33,7 @@ public final class SegmentLog implements LogStorage {
     private final Object lock = new Object();
     private @Nullable LogEntryEncoder encoder;
     private @Nullable LogEntryDecoder decoder;
+    private volatile long bytes;
 
     /// Is notified of received entries before they are written.
     public interface Appending {
@@ -71,6 +72,7 @@ public final class SegmentLog implements LogStorage {
             decoder = options.getLogEntryCodecFactory().decoder();
             try {
                 files.open();
+                bytes = files.bytes();
                 // A killed process may have left entries only in the page cache. Sync them before
                 // relying on them.
                 files.sync();
@@ -110,6 +112,11 @@ public final class SegmentLog implements LogStorage {
         synchronized (lock) {
             files.close();
         }
+    }
+
+    /// Returns the size of the log on disk, without waiting for a write.
+    public long bytes() {
+        return bytes;
     }
 
     @Override
@@ -206,6 +213,7 @@ public final class SegmentLog implements LogStorage {
         try {
             synchronized (lock) {
                 change.make();
+                bytes = files.bytes();
             }
             // Sync outside the lock: a reader blocked by a slow disk would stall the whole node.
             // All changes come from one thread.
