@@ -12,5 +12,6 @@ module io.tamada.configuration {
             io.tamada.agent,
             io.tamada.client,
             io.tamada.ctl,
-            io.tamada.dcs.raft;
+            io.tamada.dcs.raft,
+            io.tamada.node;
 }

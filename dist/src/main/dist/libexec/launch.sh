@@ -41,6 +41,8 @@ speak_utf8() {
 # launch MAIN_CLASS HEAP ARGUMENT...: replaces the launcher with the JVM, which keeps the PID.
 # The options keep memory use low. TAMADA_JAVA_OPTS is split at spaces and overrides them.
 #
+# The programs shorten the cache of host names themselves, but a Java agent can look up a name before they start.
+#
 # The class path is `class_path`, and the class cache `cache`. A run with TAMADA_JAVA_OPTS=-XX:AOTCacheOutput=FILE writes one
 # when it exits. A different JVM ignores it.
 #
@@ -71,7 +73,7 @@ launch() {
         -XX:+UseSerialGC "-Xmx$heap" -Xms8m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25 -XX:TieredStopAtLevel=1 \
         -Xss256k -XX:ReservedCodeCacheSize=24m -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError \
         -XX:TrimNativeHeapInterval=60000 -XX:NewRatio=5 $diagnostic \
-        --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
+        --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dsun.net.inetaddr.ttl=1 \
         -Xlog:disable -Xlog:all=warning,trimnative=off:stderr ${cache:+"-XX:AOTCache=$cache"} ${output:+"-XX:AOTCacheOutput=$output"} \
         ${tamada_cache_step:+"-XX:AOTMode=$tamada_cache_step" "-XX:AOTConfiguration=$tamada_cache_output.recorded"} \
         "-Dtamada.home=$tamada_home" "-Dtamada.name=${0##*/}" ${given_locale:+"-Dtamada.lc_all=$given_locale"} ${compat:+-Dtamada.compat=true} ${own_limit:+-Dtamada.own_arena_limit=true} \

@@ -7,6 +7,7 @@ import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.configuration.launch.AdjacentBackends;
+import io.tamada.configuration.launch.NameCache;
 import io.tamada.configuration.launch.ProcessName;
 import io.tamada.configuration.launch.SystemdJournal;
 import io.tamada.ha.dcs.DcsProviders;
@@ -68,6 +69,7 @@ public final class AgentMain {
 
     public static void main(String[] arguments) {
         ProcessName.adopt();
+        NameCache.shorten();
         // By default Java starts programs through a helper, which an update of Java replaces with
         // one that rejects this JVM.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");

@@ -3,6 +3,7 @@ package io.tamada.ctl;
 import io.tamada.client.ClientException;
 import io.tamada.client.Sleeper;
 import io.tamada.configuration.launch.AdjacentBackends;
+import io.tamada.configuration.launch.NameCache;
 import io.tamada.configuration.launch.ProcessName;
 import io.tamada.ctl.command.Commands;
 import io.tamada.ctl.terminal.Console;
@@ -46,6 +47,7 @@ public final class CtlMain implements Runnable {
     /// `--strict-exit` adds the codes 3 and 4.
     public static void main(String[] args) {
         ProcessName.adopt();
+        NameCache.shorten();
         Console console = new TerminalConsole(System.out, System.err);
         AtomicBoolean finished = new AtomicBoolean();
         Runtime.getRuntime()

@@ -14,8 +14,7 @@ import java.util.concurrent.TimeUnit;
 /// Resolves the names of DCS servers in the background, and keeps the last good answer for each, so
 /// that a failed name server delays no request. Thread-safe.
 public final class HostAddresses {
-    private static final Duration REFRESH = Duration.ofSeconds(5);
-    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration REFRESH = Duration.ofSeconds(1);
     private static final int NAMES_MAX = 256;
 
     private static final class Name {
@@ -45,7 +44,7 @@ public final class HostAddresses {
         if (!name.lookingUp && name.due.hasPassed()) {
             PlatformThreads.start("host-lookup", () -> lookUp(host, name));
             name.lookingUp = true;
-            name.due = Deadline.after(time, RETRY);
+            name.due = Deadline.after(time, REFRESH);
         }
         while (name.lookingUp && name.addresses.isEmpty() && !by.hasPassed()) {
             TimeUnit.NANOSECONDS.timedWait(this, by.remaining().toNanos());
@@ -100,7 +99,7 @@ public final class HostAddresses {
         name.lookingUp = false;
         name.failed = found.isEmpty();
         name.addresses = name.failed ? name.addresses : found;
-        name.due = Deadline.after(time, name.failed ? RETRY : REFRESH);
+        name.due = Deadline.after(time, REFRESH);
         notifyAll();
     }
 }

@@ -4,6 +4,7 @@ import io.tamada.citus.Citus;
 import io.tamada.citus.CitusSettings;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.configuration.launch.NameCache;
 import io.tamada.dcs.Json;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.dcs.DcsProvider;
@@ -204,6 +205,10 @@ final class NodeWiring {
                         poolers);
         parts.add(running.serve(restSettings));
         parts.add(agent.listen(listeners));
+        NameCacheWarning names =
+                new NameCacheWarning(
+                        NameCache.duration(), text -> LOG.log(System.Logger.Level.WARNING, text));
+        parts.add(agent.listen(_ -> names.check(agent.status().settings().timings().ttl())));
         live.follow(agent);
         if (citus != null) {
             citus.join(agent);

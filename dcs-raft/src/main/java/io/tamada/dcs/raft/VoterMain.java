@@ -2,6 +2,7 @@ package io.tamada.dcs.raft;
 
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.GivenSettings;
+import io.tamada.configuration.launch.NameCache;
 import io.tamada.configuration.launch.ProcessName;
 import io.tamada.configuration.launch.SystemdJournal;
 import io.tamada.dcs.raft.wire.Address;
@@ -45,6 +46,7 @@ public final class VoterMain {
     @SuppressWarnings("SystemExitOutsideMain")
     public static void main(String[] args) throws InterruptedException {
         ProcessName.adopt();
+        NameCache.shorten();
         if (args.length == 1 && (args[0].equals("--help") || args[0].equals("-h"))) {
             System.out.println(HELP);
             return;

@@ -102,7 +102,7 @@ class DcsAddressesTest {
             filler.connect(dark.getLocalSocketAddress());
         }
         String options =
-                "-Djdk.net.hosts.file=%s -Dsun.net.inetaddr.ttl=0 -Dhttps.proxyHost=127.0.0.2 -Dhttps.proxyPort=%2$d -Dhttp.proxyHost=127.0.0.2 -Dhttp.proxyPort=%2$d"
+                "-Djdk.net.hosts.file=%s -Dhttps.proxyHost=127.0.0.2 -Dhttps.proxyPort=%2$d -Dhttp.proxyHost=127.0.0.2 -Dhttp.proxyPort=%2$d"
                         .formatted(resolve("127.0.0.2", "127.0.0.1"), server.port());
         return clusters.in(folder)
                 .members(1)

@@ -1,0 +1,31 @@
+package io.tamada.node;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Warns if the JVM keeps a host name for too long to follow the DCS to another address. The cache
+/// belongs to the application that embeds the member, so the member does not change it.
+final class NameCacheWarning {
+
+    private final Duration cache;
+    private final Consumer<String> log;
+    private @Nullable Duration checked;
+
+    NameCacheWarning(Duration cache, Consumer<String> log) {
+        this.cache = cache;
+        this.log = log;
+    }
+
+    /// Warns once after each change of the ttl. Between a renewal that fails and the stop of the
+    /// primary lies about half of it.
+    synchronized void check(Duration ttl) {
+        if (!ttl.equals(checked) && cache.compareTo(ttl.dividedBy(2)) >= 0) {
+            log.accept(
+                    "this JVM caches host names for too long for a ttl of "
+                            + ttl.toSeconds()
+                            + " s, so the primary is stopped if the DCS moves to another address; set the security properties networkaddress.cache.ttl and networkaddress.cache.negative.ttl to 1 before the first lookup");
+        }
+        checked = ttl;
+    }
+}
