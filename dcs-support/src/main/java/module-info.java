@@ -13,6 +13,10 @@ module io.tamada.dcs {
     exports io.tamada.dcs;
     exports io.tamada.dcs.health;
     exports io.tamada.dcs.tls;
+    exports io.tamada.dcs.call to
+            io.tamada.dcs.consul,
+            io.tamada.dcs.etcd,
+            io.tamada.dcs.kubernetes;
     exports io.tamada.dcs.identity to
             io.tamada.dcs.raft,
             io.tamada.node;

@@ -168,6 +168,11 @@ public final class HttpLine implements AutoCloseable {
         return client;
     }
 
+    /// Makes later requests use new connections. Requests in progress may complete.
+    public void reconnect() {
+        leave(client());
+    }
+
     /// Replaces the client. Requests in progress on the old one may complete.
     private synchronized void leave(HttpClient used) {
         if (client.equals(used) && !closed) {

@@ -29,6 +29,11 @@ sealed interface Answer<T> {
             return status >= 400 && status < 500 && status != 429;
         }
 
+        /// True for a server error or overload. The request may still have been applied.
+        boolean isServerError() {
+            return status >= 500 || status == 429;
+        }
+
         /// True if the request had no effect because the agent knows no Consul leader, or has just
         /// started and is not registered yet.
         boolean isTooEarly() {

@@ -1,6 +1,6 @@
 package io.tamada.dcs.consul;
 
-import io.tamada.dcs.tls.TlsFailures;
+import io.tamada.dcs.call.ServerCalls.Repeat;
 import io.tamada.ha.time.Deadline;
 import java.math.BigInteger;
 import java.net.URI;
@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kiwiproject.consul.model.ConsulResponse;
 import org.kiwiproject.consul.model.agent.Registration;
@@ -29,9 +28,6 @@ import org.kiwiproject.consul.option.TransactionOptions;
 /// Reads and renewals are repeated until the deadline. Anything else is repeated here only while it
 /// is certain that it had no effect.
 final class ConsulAgent implements AutoCloseable {
-
-    private static final Duration SHARE_MIN = Duration.ofMillis(3500);
-    private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final Optional<String> datacenter;
     private final Transport transport;
@@ -74,7 +70,7 @@ final class ConsulAgent implements AutoCloseable {
             String prefix, long index, Duration wait, Deadline by) throws InterruptedException {
         QueryOptions options =
                 query().index(BigInteger.valueOf(index)).wait(wait.toSeconds() + "s").build();
-        return transport.send(
+        return transport.once(
                 Call.of(consul ->
                         consul.keyValueClient().getConsulResponseWithValues(prefix, options)),
                 by);
@@ -158,7 +154,7 @@ final class ConsulAgent implements AutoCloseable {
 
     /// Returns the version of the local agent; none if the token may not read it.
     List<String> versions(Deadline by) throws InterruptedException {
-        return transport.send(
+        return transport.once(
                                 Call.of(consul ->
                                         consul.agentClient().getAgent().getConfig().getVersion()),
                                 by)
@@ -170,53 +166,11 @@ final class ConsulAgent implements AutoCloseable {
     // ---- retries
 
     private <T> Answer<T> idempotent(Call<T> call, Deadline by) throws InterruptedException {
-        return repeated(call, true, by);
+        return transport.send(call, Repeat.HARMLESS, by);
     }
 
     private <T> Answer<T> write(Call<T> call, Deadline by) throws InterruptedException {
-        return repeated(call, false, by);
-    }
-
-    private <T> Answer<T> repeated(Call<T> call, boolean idempotent, Deadline by)
-            throws InterruptedException {
-        String problem = "";
-        while (true) {
-            Answer<T> answer = transport.send(call, idempotent ? share(by) : by);
-            boolean again =
-                    switch (answer) {
-                        case Answer.NoResponse(_, boolean sent) -> idempotent || !sent;
-                        case Answer.Answered<T> answered ->
-                                idempotent
-                                        ? answered.status() >= 500
-                                        : answered.isTooEarly() && !answered.resent();
-                    };
-            if (!again || transport.isClosed() || by.remaining().compareTo(PAUSE) <= 0) {
-                return explained(answer, problem);
-            }
-            problem = problem(answer, problem);
-            TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
-        }
-    }
-
-    /// One attempt gets only a part of the time, because its connection may be dead.
-    private static Deadline share(Deadline by) {
-        Duration half = by.remaining().dividedBy(2);
-        return by.within(half.compareTo(SHARE_MIN) < 0 ? SHARE_MIN : half);
-    }
-
-    /// An earlier error is more informative than the timeout of the last attempt.
-    private static <T> Answer<T> explained(Answer<T> last, String problem) {
-        return last instanceof Answer.NoResponse(_, boolean sent) && !problem.isEmpty()
-                ? new Answer.NoResponse<>(problem(last, problem), sent)
-                : last;
-    }
-
-    private static <T> String problem(Answer<T> answer, String before) {
-        return switch (answer) {
-            case Answer.NoResponse(String said, _) ->
-                    said.equals(Transport.TOO_LATE) ? before : TlsFailures.prevailing(before, said);
-            case Answer.Answered<T> answered -> answered.problem();
-        };
+        return transport.send(call, Repeat.NEVER, by);
     }
 
     @Override

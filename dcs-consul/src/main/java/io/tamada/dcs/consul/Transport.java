@@ -2,7 +2,13 @@ package io.tamada.dcs.consul;
 
 import com.google.common.net.HostAndPort;
 import io.tamada.dcs.HostAddresses;
-import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.call.Outcome;
+import io.tamada.dcs.call.Outcome.Kind;
+import io.tamada.dcs.call.ServerCalls;
+import io.tamada.dcs.call.ServerCalls.Permit;
+import io.tamada.dcs.call.ServerCalls.Repeat;
+import io.tamada.dcs.call.ServerCalls.Result;
+import io.tamada.dcs.call.ServerOrder;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
@@ -13,8 +19,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.URI;
-import java.net.UnknownHostException;
-import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -23,6 +27,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import okhttp3.ConnectionPool;
+import okhttp3.Dns;
 import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -34,16 +39,38 @@ import org.kiwiproject.consul.util.failover.ConsulFailoverInterceptor;
 
 /// Owns the consul-client instance, and gives its blocking calls a deadline.
 ///
-/// Each call runs on its own thread and is cancelled when the caller stops waiting. After a timeout
-/// or a broken connection, later calls use new connections: the others may be dead too.
+/// Each address of the configured host is a server. A request runs on its own thread, and is
+/// cancelled at its deadline. After a broken connection, later requests use new ones: the others
+/// may be dead too.
 final class Transport implements AutoCloseable {
 
-    static final String TOO_LATE = "request timed out";
+    private static final String TOO_LATE = "request timed out";
 
     private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
 
-    /// A shorter timeout is no evidence that the connection is dead.
-    private static final Duration DEAD_AFTER = Duration.ofSeconds(1);
+    private static final Duration PAUSE_MAX = Duration.ofMillis(200);
+
+    private record Server(URI url, InetAddress address) implements Dns {
+
+        /// OkHttp shares connections only between clients with equal resolvers.
+        @Override
+        public List<InetAddress> lookup(String host) {
+            return List.of(address);
+        }
+
+        /// TLS does not accept a host name with an underscore, which [URI] does not recognize.
+        HttpUrl httpUrl() {
+            HttpUrl named = HttpUrl.get(url.toString());
+            return url.getHost() != null
+                    ? named
+                    : named.newBuilder().host(address.getHostAddress()).build();
+        }
+
+        @Override
+        public String toString() {
+            return "Consul at " + url;
+        }
+    }
 
     private record Route(Attempt<?> attempt, HttpUrl server, OkHttpClient http) {}
 
@@ -51,7 +78,10 @@ final class Transport implements AutoCloseable {
 
     private final TimeSource time = new SystemTime();
     private final HostAddresses addresses = new HostAddresses(time);
-    private final Executor calls = PlatformThreads.pool("consul-call");
+    private final Executor threads = PlatformThreads.pool("consul-call");
+    private final ServerOrder<Server> order = new ServerOrder<>();
+    private final Servers servers = new Servers();
+    private final ServerCalls<Server> calls = new ServerCalls<>(servers, order, PAUSE_MAX);
     private volatile URI address;
     private final Consul consul;
     private volatile @Nullable String token;
@@ -72,7 +102,6 @@ final class Transport implements AutoCloseable {
                         .followRedirects(false)
                         .proxy(Proxy.NO_PROXY)
                         .socketFactory(new DirectSockets())
-                        .dns(this::lookUp)
                         .connectTimeout(CONNECT_MAX)
                         .readTimeout(Duration.ZERO)
                         .writeTimeout(Duration.ZERO);
@@ -89,17 +118,23 @@ final class Transport implements AutoCloseable {
         this.client = http.build();
     }
 
-    /// OkHttp tries the next address when one has not accepted the connection within 250 ms.
-    private List<InetAddress> lookUp(String host) throws UnknownHostException {
-        try {
-            List<InetAddress> found = addresses.of(host, Deadline.after(time, CONNECT_MAX));
-            if (!found.isEmpty()) {
-                return found;
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+    private final class Servers implements ServerCalls.Servers<Server> {
+        @Override
+        public List<Server> inOrder(Deadline by) throws InterruptedException {
+            URI url = address;
+            List<InetAddress> found = addresses.of(HttpUrl.get(url.toString()).host(), by);
+            return order.sort(found.stream().map(each -> new Server(url, each)).toList());
         }
-        throw new UnknownHostException(host);
+
+        @Override
+        public void reconnect(Server server) {
+            replace(client());
+        }
+
+        @Override
+        public String whyNone() {
+            return "Consul at " + address + ": cannot resolve the host name";
+        }
     }
 
     void use(@Nullable String changedToken) {
@@ -115,39 +150,69 @@ final class Transport implements AutoCloseable {
         address = changed;
     }
 
-    <T> Answer<T> send(Call<T> call, Deadline by) throws InterruptedException {
+    /// Returns with the first answer, or when no server can give one by the deadline.
+    <T> Answer<T> send(Call<T> call, Repeat repeat, Deadline by) throws InterruptedException {
+        Result<Answer.Answered<T>> result =
+                calls.call(repeat, by, (server, permit) -> attempt(server, permit, call, by));
+        Answer.Answered<T> response = result.response();
+        return response != null
+                ? response
+                : new Answer.NoResponse<>(result.problem(), result.copies() > 0);
+    }
+
+    private <T> Outcome<Answer.Answered<T>> attempt(
+            Server server, Permit permit, Call<T> call, Deadline by) throws InterruptedException {
+        if (!permit.take()) {
+            return Outcome.noResponse(Kind.REJECTED, "not sent");
+        }
+        return switch (exchange(client(), server, call, by)) {
+            case Answer.NoResponse(String problem, _) when problem.equals(TOO_LATE) ->
+                    Outcome.noResponse(Kind.TIMED_OUT, server + ": " + problem);
+            case Answer.NoResponse(String problem, boolean sent) ->
+                    Outcome.noResponse(sent ? Kind.FAILED : Kind.REJECTED, problem);
+            case Answer.Answered<T> response when response.isTooEarly() && !response.resent() ->
+                    Outcome.error(Kind.REJECTED, response, response.problem());
+            case Answer.Answered<T> response when response.isServerError() ->
+                    Outcome.error(Kind.FAILED, response, response.problem());
+            case Answer.Answered<T> answer -> Outcome.answered(answer);
+        };
+    }
+
+    /// Makes one request to the server that other calls try first.
+    <T> Answer<T> once(Call<T> call, Deadline by) throws InterruptedException {
+        List<Server> all = servers.inOrder(by);
+        if (all.isEmpty()) {
+            return new Answer.NoResponse<>(servers.whyNone(), false);
+        }
+        OkHttpClient used = client();
+        Answer<T> answer = exchange(used, all.getFirst(), call, by);
+        if (answer instanceof Answer.NoResponse(String problem, _) && problem.equals(TOO_LATE)) {
+            replace(used);
+        }
+        return answer;
+    }
+
+    private <T> Answer<T> exchange(OkHttpClient used, Server server, Call<T> call, Deadline by)
+            throws InterruptedException {
         if (closed) {
             return new Answer.NoResponse<>("the DCS client is closed", false);
-        }
-        String name = "Consul at " + address;
-        HttpUrl server;
-        try {
-            server = HttpUrl.get(UrlHost.askable(address, by.remaining()).toString());
-        } catch (UnresolvedAddressException _) {
-            return new Answer.NoResponse<>(name + ": cannot resolve the host name", false);
         }
         Duration timeout = by.remaining();
         if (!timeout.isPositive()) {
             return new Answer.NoResponse<>("deadline expired before the request was sent", false);
         }
-        Attempt<T> attempt = new Attempt<>(call, name);
-        OkHttpClient used = client();
-        Answer<T> answer = await(used, attempt, server, timeout);
-        if (answer instanceof Answer.NoResponse(String problem, _)) {
-            if (!problem.equals(TOO_LATE)) {
-                used.connectionPool().evictAll();
-            } else if (timeout.compareTo(DEAD_AFTER) >= 0) {
-                replace(used);
-            }
+        Answer<T> answer = await(used, new Attempt<>(call, server.toString()), server, timeout);
+        if (answer instanceof Answer.NoResponse(String problem, _) && !problem.equals(TOO_LATE)) {
+            used.connectionPool().evictAll();
         }
         return answer;
     }
 
     private <T> Answer<T> await(
-            OkHttpClient used, Attempt<T> attempt, HttpUrl server, Duration timeout)
+            OkHttpClient used, Attempt<T> attempt, Server server, Duration timeout)
             throws InterruptedException {
         FutureTask<Answer<T>> task = new FutureTask<>(() -> run(used, attempt, server));
-        calls.execute(task);
+        threads.execute(task);
         boolean answered = false;
         try {
             Answer<T> answer = task.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -164,9 +229,10 @@ final class Transport implements AutoCloseable {
         }
     }
 
-    private <T> Answer<T> run(OkHttpClient used, Attempt<T> attempt, HttpUrl server) {
+    private <T> Answer<T> run(OkHttpClient used, Attempt<T> attempt, Server server) {
+        OkHttpClient http = used.newBuilder().dns(server).build();
         try {
-            return ScopedValue.where(ROUTE, new Route(attempt, server, used))
+            return ScopedValue.where(ROUTE, new Route(attempt, server.httpUrl(), http))
                     .call(() -> attempt.run(consul));
         } finally {
             if (closed || !used.equals(client())) {
@@ -187,13 +253,10 @@ final class Transport implements AutoCloseable {
         used.connectionPool().evictAll();
     }
 
-    boolean isClosed() {
-        return closed;
-    }
-
     @Override
     public synchronized void close() {
         closed = true;
+        calls.close();
         consul.destroy();
         client.connectionPool().evictAll();
     }

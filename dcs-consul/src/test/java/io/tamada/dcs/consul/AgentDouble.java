@@ -20,7 +20,7 @@ final class AgentDouble implements AutoCloseable {
 
     private volatile String lastBody = "";
 
-    /// @param answers gives the answer to a path with its query; called by one thread
+    /// @param answers gives the answer to a path with its query
     AgentDouble(Function<String, Reply> answers) throws IOException {
         this.answers = answers;
         Thread.ofVirtual().start(this::serve);
@@ -40,11 +40,20 @@ final class AgentDouble implements AutoCloseable {
 
     private void serve() {
         while (!socket.isClosed()) {
-            try (Socket client = socket.accept()) {
-                answer(client);
+            try {
+                Socket client = socket.accept();
+                Thread.ofVirtual().start(() -> serve(client));
             } catch (IOException _) {
-                // The client has gone, or the test is over.
+                // The test is over.
             }
+        }
+    }
+
+    private void serve(Socket client) {
+        try (client) {
+            answer(client);
+        } catch (IOException _) {
+            // The client has gone.
         }
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.consul.AgentDouble.Reply;
 import io.tamada.ha.time.Deadline;
+import io.tamada.testkit.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +33,39 @@ class ConsulAgentTest {
                 ConsulAgent agent = server.client()) {
             agent.createSession(ImmutableSession.builder().build(), soon());
             assertThat(server.lastBody()).isEqualTo("{\"Checks\":[]}");
+        }
+    }
+
+    @Test
+    void aSlowResponseIsUsedAfterTheRequestHasBeenRepeated() throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        try (AgentDouble server =
+                        new AgentDouble(_ -> {
+                            if (requests.incrementAndGet() > 1) {
+                                return new Reply("503 Unavailable", "");
+                            }
+                            Eventually.await("another request", () -> requests.get() > 1);
+                            return new Reply("200 OK", "{}");
+                        });
+                ConsulAgent agent = server.client()) {
+            assertThat(agent.services(Deadline.after(Stores.TIME, Duration.ofSeconds(10))))
+                    .isInstanceOfSatisfying(
+                            Answer.Answered.class, answer -> assertThat(answer.isOk()).isTrue());
+        }
+    }
+
+    @Test
+    void aReadIsRepeatedAfterTheRateLimit() throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        try (AgentDouble server =
+                        new AgentDouble(_ ->
+                                new Reply(
+                                        requests.incrementAndGet() == 1 ? "429 Busy" : "200 OK",
+                                        "{}"));
+                ConsulAgent agent = server.client()) {
+            assertThat(agent.services(soon()))
+                    .isInstanceOfSatisfying(
+                            Answer.Answered.class, answer -> assertThat(answer.isOk()).isTrue());
         }
     }
 

@@ -74,19 +74,18 @@ final class Channels implements AutoCloseable {
 
     /// Returns the channel to a server, and creates it on first use.
     ///
-    /// @throws UncheckedIOException if the TLS files are unusable or the host name cannot be
-    ///   resolved
-    /// @throws IllegalStateException if closed
+    /// @throws UncheckedIOException if the TLS files are unusable, the host name cannot be
+    ///   resolved, or this is closed
     synchronized ManagedChannel to(Endpoint endpoint) {
         if (closed) {
-            throw new IllegalStateException("the DCS client is closed");
+            throw new UncheckedIOException("the DCS client is closed", new IOException());
         }
         prune();
         return open.computeIfAbsent(endpoint, this::connect);
     }
 
     /// Closes the channels of servers that are no longer known, or all channels if TLS was switched
-    /// on or off.
+    /// on or off. Calls in progress go on, because a name server may rotate its answers.
     private void prune() {
         boolean all = encrypted != servers.areEncrypted();
         encrypted = servers.areEncrypted();
@@ -95,7 +94,7 @@ final class Channels implements AutoCloseable {
                 .removeIf(entry -> {
                     boolean gone = all || !known.contains(entry.getKey());
                     if (gone) {
-                        entry.getValue().shutdownNow();
+                        entry.getValue().shutdown();
                     }
                     return gone;
                 });
@@ -155,31 +154,26 @@ final class Channels implements AutoCloseable {
         return context;
     }
 
-    /// Handles an unreachable server. With TLS the channel is replaced, so that the next attempt
-    /// reports the result of a new handshake.
-    synchronized void unreachable(Endpoint endpoint) {
-        servers.leave(endpoint);
-        ManagedChannel channel = tls == null ? null : open.remove(endpoint);
-        if (channel != null) {
-            channel.shutdownNow();
-        }
+    /// Forgets a channel that could not connect. gRPC would pause before its next try, and keep
+    /// reporting the old failure until one succeeds.
+    synchronized void unreachable(Endpoint endpoint, ManagedChannel channel) {
+        open.remove(endpoint, channel);
+        channel.shutdown();
     }
 
     /// Closes the channel of a server that was only asked for its cluster ID.
     synchronized void release(Endpoint endpoint) {
         if (servers.inOrder().indexOf(endpoint) != 0) {
-            drop(endpoint);
+            retire(endpoint);
         }
     }
 
-    /// Closes the channel of a server that timed out. Late responses are useless, and a new
-    /// connection may work.
-    synchronized void drop(Endpoint endpoint) {
+    /// Makes later calls use a new channel. The present one closes when its calls have ended.
+    synchronized void retire(Endpoint endpoint) {
         ManagedChannel channel = open.remove(endpoint);
         if (channel != null) {
-            channel.shutdownNow();
+            channel.shutdown();
         }
-        servers.leave(endpoint);
     }
 
     @Override

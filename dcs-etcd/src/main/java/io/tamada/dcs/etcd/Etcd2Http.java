@@ -3,9 +3,15 @@ package io.tamada.dcs.etcd;
 import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.dcs.call.Outcome;
+import io.tamada.dcs.call.Outcome.Kind;
+import io.tamada.dcs.call.ServerCalls;
+import io.tamada.dcs.call.ServerCalls.Permit;
+import io.tamada.dcs.call.ServerCalls.Repeat;
+import io.tamada.dcs.call.ServerCalls.Result;
+import io.tamada.dcs.etcd.Etcd2Reply.Answered;
 import io.tamada.dcs.etcd.EtcdSettings.Login;
 import io.tamada.dcs.tls.PemTls;
-import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
@@ -26,13 +32,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Sends etcd v2 API requests to any server that responds, each with a deadline.
-///
-/// A request that may have been applied is retried only if a duplicate is harmless.
 final class Etcd2Http implements AutoCloseable {
 
-    private static final Duration CONNECTING = Duration.ofSeconds(1);
-    private static final Duration ROUND_PAUSE = Duration.ofMillis(200);
-    private static final Duration SHORTEST_TRY = Duration.ofMillis(300);
+    /// Includes the TLS handshake. Other servers are tried in the meantime.
+    private static final Duration CONNECTING = Duration.ofSeconds(10);
+
     private static final Etcd2Reply.NoResponse CLOSED =
             new Etcd2Reply.NoResponse("the DCS client is closed", false);
 
@@ -40,7 +44,7 @@ final class Etcd2Http implements AutoCloseable {
 
     private final Servers servers;
     private final Discovery discovery;
-    private final @Nullable ServiceLookup lookup;
+    private final ServerCalls<Endpoint> calls;
     private final Etcd2Lines lines;
     private final TimeSource time;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -50,14 +54,11 @@ final class Etcd2Http implements AutoCloseable {
     Etcd2Http(EtcdSettings settings, TimeSource time) {
         this.servers = new Servers(settings.endpoints(), settings.tls() != null, time);
         this.discovery = new Discovery(servers, settings.discovers(), time);
-        this.lookup =
-                settings.records() == null
-                        ? null
-                        : new ServiceLookup(settings.records(), servers, time);
         this.time = time;
         this.login = settings.login();
         PemTls tls = settings.tls();
         this.lines = new Etcd2Lines(tls == null ? null : tls.renewingContext(), CONNECTING);
+        this.calls = EtcdCalls.to(servers, settings, time, lines::reconnect);
     }
 
     /// Applies the addresses and credentials of the changed settings. Other values are ignored.
@@ -69,7 +70,7 @@ final class Etcd2Http implements AutoCloseable {
     /// Sends a read request, and retries until a server responds or the deadline passes.
     Etcd2Reply read(String path, Map<String, String> query, Deadline by)
             throws InterruptedException {
-        return call(new Call("GET", path, query, null), true, by);
+        return reply(call(new Call("GET", path, query, null), Repeat.HARMLESS, by));
     }
 
     /// Changes a key. A request that a server may have received is never resent.
@@ -82,93 +83,71 @@ final class Etcd2Http implements AutoCloseable {
             @Nullable String value,
             Deadline by)
             throws InterruptedException {
-        return call(new Call(method, path, query, value), false, by);
+        return reply(call(new Call(method, path, query, value), Repeat.NEVER, by));
+    }
+
+    /// Resets a key's TTL. The request may be sent more than once. A refusal may then be the effect
+    /// of another copy, so the outcome is unknown.
+    Etcd2Reply refresh(String path, Map<String, String> query, Deadline by)
+            throws InterruptedException {
+        Result<Answered> result = call(new Call("PUT", path, query, null), Repeat.HARMLESS, by);
+        Answered response = result.response();
+        return response != null && response.isRefusal() && result.copies() > 1
+                ? new Etcd2Reply.NoResponse("a repeated renewal was refused", true)
+                : reply(result);
     }
 
     private record Call(
             String method, String path, Map<String, String> query, @Nullable String value) {}
 
-    private Etcd2Reply call(Call call, boolean harmless, Deadline by) throws InterruptedException {
-        Etcd2Reply reply =
-                new Etcd2Reply.NoResponse("deadline expired before the request was sent", false);
-        while (!by.hasPassed()) {
-            if (lookup != null) {
-                lookup.require(by);
-            }
-            List<Endpoint> order = servers.resolved(by);
-            if (order.isEmpty()) {
-                reply =
-                        new Etcd2Reply.NoResponse(
-                                "no etcd servers found in DNS SRV records", false);
-            }
-            int tries = order.isEmpty() ? 0 : Math.max(2, order.size());
-            for (int i = 0; i < tries && !by.hasPassed(); i++) {
-                if (closed.getCount() == 0) {
-                    return CLOSED;
-                }
-                Deadline own = harmless ? share(by, tries - i) : by;
-                reply = prevailing(reply, attempt(order.get(i % order.size()), call, own));
-                if (!mayGoOn(reply, harmless)) {
-                    return closed.getCount() == 0 ? CLOSED : reply;
-                }
-            }
-            if (lookup != null) {
-                lookup.noServerResponded();
-            }
-            long pause = Math.min(by.remaining().toMillis(), ROUND_PAUSE.toMillis());
-            if (closed.await(pause, TimeUnit.MILLISECONDS)) {
-                return CLOSED;
-            }
+    private Result<Answered> call(Call call, Repeat repeat, Deadline by)
+            throws InterruptedException {
+        Result<Answered> result =
+                calls.call(repeat, by, (server, permit) -> send(server, permit, call, repeat, by));
+        Answered answer = result.response();
+        if (answer != null && result.problem().isEmpty()) {
+            discovery.answered(answer.server(), within -> clientUrls(answer.server(), within), by);
         }
-        return reply;
+        return result;
     }
 
-    private static Etcd2Reply prevailing(Etcd2Reply earlier, Etcd2Reply later) {
-        return earlier instanceof Etcd2Reply.NoResponse before
-                        && later instanceof Etcd2Reply.NoResponse now
-                ? new Etcd2Reply.NoResponse(
-                        TlsFailures.prevailing(before.problem(), now.problem()), now.sent())
-                : later;
+    private static Etcd2Reply reply(Result<Answered> result) {
+        Answered response = result.response();
+        return response != null
+                ? response
+                : new Etcd2Reply.NoResponse(result.problem(), result.copies() > 0);
     }
 
-    private static Deadline share(Deadline by, int triesLeft) {
-        Duration part = by.remaining().dividedBy(triesLeft);
-        return by.within(part.compareTo(SHORTEST_TRY) < 0 ? SHORTEST_TRY : part);
-    }
-
-    private static boolean mayGoOn(Etcd2Reply reply, boolean harmless) {
-        return switch (reply) {
-            case Etcd2Reply.NoResponse(_, boolean sent) -> harmless || !sent;
-            case Etcd2Reply.Answered answered -> harmless && answered.isServerError();
+    private Outcome<Answered> send(
+            Endpoint server, Permit permit, Call call, Repeat repeat, Deadline by)
+            throws InterruptedException {
+        // This HTTP client cannot connect without sending, so a harmless request goes first.
+        boolean mayBeLost =
+                repeat == Repeat.NEVER
+                        && !servers.order().isPreferred(server)
+                        && servers.inOrder().size() > 1;
+        if ((mayBeLost || servers.isDoubted(server))
+                && once(server, MEMBERS, by) instanceof Etcd2Reply.NoResponse(String problem, _)) {
+            return Outcome.noResponse(by.hasPassed() ? Kind.TIMED_OUT : Kind.REJECTED, problem);
+        }
+        if (!permit.take()) {
+            return Outcome.noResponse(Kind.REJECTED, "not sent");
+        }
+        return switch (once(server, call, by)) {
+            case Etcd2Reply.NoResponse(String problem, _) when by.hasPassed() ->
+                    Outcome.noResponse(Kind.TIMED_OUT, problem);
+            case Etcd2Reply.NoResponse(String problem, boolean sent) ->
+                    Outcome.noResponse(sent ? Kind.FAILED : Kind.REJECTED, problem);
+            case Answered response when response.isServerError() ->
+                    Outcome.error(Kind.FAILED, response, response.problem());
+            case Answered response when response.lacksApi() ->
+                    Outcome.error(Kind.UNSUITABLE, response, response.problem());
+            case Answered answer -> Outcome.answered(answer);
         };
     }
 
-    private Etcd2Reply attempt(Endpoint server, Call call, Deadline by)
-            throws InterruptedException {
-        Duration timeout = by.remaining();
-        Etcd2Reply reply =
-                servers.isDoubted(server)
-                                && once(server, MEMBERS, by.within(timeout.dividedBy(2)))
-                                        instanceof Etcd2Reply.NoResponse(String problem, _)
-                        ? new Etcd2Reply.NoResponse(problem, false)
-                        : once(server, call, by);
-        switch (reply) {
-            case Etcd2Reply.Answered answered when !answered.isServerError() -> {
-                servers.prefer(server);
-                discovery.answered(server, within -> clientUrls(server, within), by);
-            }
-            case Etcd2Reply.Answered _ -> servers.leave(server);
-            case Etcd2Reply.NoResponse(_, boolean sent) -> {
-                if (!sent || timeout.compareTo(CONNECTING) >= 0) {
-                    servers.leave(server);
-                }
-            }
-        }
-        return reply;
-    }
-
     private List<String> clientUrls(Endpoint server, Deadline by) throws InterruptedException {
-        return once(server, MEMBERS, by) instanceof Etcd2Reply.Answered answered
+        return once(server, MEMBERS, by) instanceof Answered answered
                 ? answered.clientUrls()
                 : List.of();
     }
@@ -238,13 +217,13 @@ final class Etcd2Http implements AutoCloseable {
                         ? servers.objection(server, clusterId(answered))
                         : null;
         if (objection != null) {
-            return new Etcd2Reply.NoResponse(objection, false);
+            return new Etcd2Reply.NoResponse(objection, true);
         }
         return switch (reply) {
             case HttpLine.Reply.Silent(String problem, boolean sent) ->
                     new Etcd2Reply.NoResponse(server + ": " + problem, sent);
             case HttpLine.Reply.Answered answered ->
-                    new Etcd2Reply.Answered(
+                    new Answered(
                             server,
                             answered.response().statusCode(),
                             tree(answered.response().body()),
@@ -297,6 +276,7 @@ final class Etcd2Http implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
+        calls.close();
         lines.close();
     }
 }

@@ -32,13 +32,23 @@ final class Etcd2Lines implements AutoCloseable {
         if (closed) {
             throw new UncheckedIOException("the DCS client is closed", new IOException());
         }
-        HttpLine line =
-                lines.computeIfAbsent(
-                        tls != null && server.hasDnsName() ? server.host() : "", this::open);
+        HttpLine line = lines.computeIfAbsent(name(server), this::open);
         if (lines.size() > LINES_MAX) {
             lines.pollFirstEntry().getValue().close();
         }
         return line;
+    }
+
+    /// Makes later requests to a server use new connections.
+    synchronized void reconnect(Endpoint server) {
+        HttpLine line = lines.get(name(server));
+        if (line != null) {
+            line.reconnect();
+        }
+    }
+
+    private String name(Endpoint server) {
+        return tls != null && server.hasDnsName() ? server.host() : "";
     }
 
     private HttpLine open(String name) {

@@ -27,9 +27,14 @@ sealed interface Etcd2Reply {
             return status == 412 || error() == NO_SUCH_KEY;
         }
 
-        /// True for a server error. The request may still have been applied.
+        /// True for a server error or overload. The request may still have been applied.
         boolean isServerError() {
-            return status >= 500;
+            return status >= 500 || status == 429;
+        }
+
+        /// True if the server does not know the v2 API.
+        boolean lacksApi() {
+            return status == 404 && tree.isEmpty();
         }
 
         /// The etcd error code; 0 for none.
@@ -44,7 +49,7 @@ sealed interface Etcd2Reply {
 
         /// Describes the error in one line.
         String problem() {
-            if (status == 404 && tree.isEmpty()) {
+            if (lacksApi()) {
                 return server
                         + " does not serve the etcd v2 API; start etcd (before 3.6) with --enable-v2, or use the etcd3 section";
             }

@@ -208,8 +208,7 @@ final class Etcd2Store implements DistributedConfigStore {
                         by));
     }
 
-    private Etcd2Reply put(
-            String key, Map<String, String> query, @Nullable String value, Deadline by)
+    private Etcd2Reply put(String key, Map<String, String> query, String value, Deadline by)
             throws InterruptedException {
         return http.write("PUT", path(key), query, value, by);
     }
@@ -341,9 +340,9 @@ final class Etcd2Store implements DistributedConfigStore {
         LeaseGrant held = renewal.held();
         self.require(held.holder());
         ttl = renewal.ttl();
-        LeaseResult result = renewed(renewal, by.within(by.remaining().dividedBy(2)));
-        if (result instanceof LeaseResult.Unknown) {
-            // The connection may have been dead. There is time to try another one.
+        LeaseResult result = renewed(renewal, by);
+        if (result instanceof LeaseResult.Unknown && !by.hasPassed()) {
+            // A copy whose response was lost may have changed the revision.
             result = renewed(renewal, by);
         }
         if (result instanceof LeaseResult.Granted && published) {
@@ -411,7 +410,7 @@ final class Etcd2Store implements DistributedConfigStore {
         } else {
             query.put("prevIndex", revision.value());
         }
-        return put(key, query, null, by);
+        return http.refresh(path(key), query, by);
     }
 
     @Override

@@ -19,7 +19,7 @@ import io.grpc.Status;
 import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
-import io.tamada.dcs.etcd.Etcd3Wire.Repeat;
+import io.tamada.dcs.call.ServerCalls.Repeat;
 import io.tamada.dcs.etcd.Etcd3Wire.Reply;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.Precondition;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// as hints. A broken stream is replaced with one that resumes at the same revision.
 final class Etcd3Watch implements AutoCloseable {
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration ENDS_WITHIN = Duration.ofSeconds(1);
 

@@ -9,6 +9,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.tamada.dcs.ServerVersion;
+import io.tamada.dcs.call.Outcome;
+import io.tamada.dcs.call.Outcome.Kind;
+import io.tamada.dcs.call.ServerCalls;
+import io.tamada.dcs.call.ServerCalls.Permit;
+import io.tamada.dcs.call.ServerCalls.Repeat;
+import io.tamada.dcs.call.ServerCalls.Result;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Problem;
@@ -19,21 +25,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends gRPC calls to any etcd server that responds, each with a deadline.
 ///
-/// A request is sent only over an established connection, and never waits for one beyond its
-/// deadline. A request that may have been applied is retried only if a duplicate is harmless.
+/// A request is sent only over an established connection, so one that cannot connect has certainly
+/// had no effect.
 final class Etcd3Wire implements AutoCloseable {
 
-    private static final Duration ROUND_PAUSE = Duration.ofMillis(200);
-    private static final Duration SHORTEST_TRY = Duration.ofMillis(300);
-
-    /// A connection without a response for this long is closed.
-    private static final Duration DROPPED_AFTER = Duration.ofSeconds(1);
+    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(1);
 
     private final Servers servers;
     private final Channels channels;
@@ -41,9 +42,12 @@ final class Etcd3Wire implements AutoCloseable {
     private final EtcdAuthentication authentication;
     private final Discovery discovery;
     private final TimeSource time;
-    private final @Nullable ServiceLookup lookup;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile Consumer<Endpoint> onResponse = _ -> {};
+    private final ServerCalls<Endpoint> calls;
+    private volatile boolean closed;
+    private volatile @Nullable Watched watched;
+
+    /// The server that has the stream, and how to make the stream start again.
+    private record Watched(Endpoint server, Runnable restart) {}
 
     /// Applies the addresses and credentials of the changed settings. Other values are ignored.
     void reload(EtcdSettings changed) {
@@ -63,10 +67,7 @@ final class Etcd3Wire implements AutoCloseable {
                         "3.4",
                         3,
                         by -> survey(new EtcdVersions(servers, settings.tls()), by));
-        this.lookup =
-                settings.records() == null
-                        ? null
-                        : new ServiceLookup(settings.records(), servers, time);
+        this.calls = EtcdCalls.to(servers, settings, time, this::reconnect);
     }
 
     ServerVersion version() {
@@ -83,9 +84,9 @@ final class Etcd3Wire implements AutoCloseable {
         List<String> versions = query.versions(by);
         for (Endpoint server : servers.unlisted()) {
             try {
-                var _ = objection(server, channels.to(server), by.within(DROPPED_AFTER));
+                var _ = objection(server, channels.to(server), by.within(SURVEY_TIMEOUT));
                 channels.release(server);
-            } catch (UncheckedIOException | IllegalStateException _) {
+            } catch (UncheckedIOException _) {
                 // The name is unknown, or the client is closed.
             }
         }
@@ -108,12 +109,6 @@ final class Etcd3Wire implements AutoCloseable {
         };
     }
 
-    /// Whether a call that may have been applied can be retried.
-    enum Repeat {
-        HARMLESS,
-        NEVER
-    }
-
     /// The result of a call.
     sealed interface Reply<A> {
         record Answered<A>(A answer) implements Reply<A> {}
@@ -125,132 +120,109 @@ final class Etcd3Wire implements AutoCloseable {
         record NoResponse<A>(String problem) implements Reply<A> {}
     }
 
-    /// Retries the call until there is a response or the deadline passes.
+    private record Link(Endpoint server, ManagedChannel channel) {}
+
+    private record Response<A>(Link from, Reply<A> reply) {}
+
+    /// Returns with the first answer, or when no server can give one by the deadline.
     <Q, A> Reply<A> call(MethodDescriptor<Q, A> method, Q request, Repeat repeat, Deadline by)
             throws InterruptedException {
-        Reply<A> reply = new Reply.NoResponse<>("deadline expired before the request was sent");
-        boolean mayGoOn = true;
-        while (mayGoOn && !by.hasPassed()) {
-            List<Endpoint> order = servers(by);
-            if (order.isEmpty()) {
-                reply = new Reply.NoResponse<>("no etcd servers found in DNS SRV records");
-            }
-            int tries = order.isEmpty() ? 0 : Math.max(2, order.size());
-            for (int i = 0; i < tries && mayGoOn && !by.hasPassed(); i++) {
-                Attempt<A> attempt =
-                        attempt(
-                                order.get(i % order.size()),
-                                method,
-                                request,
-                                repeat,
-                                by,
-                                tries - i);
-                reply = prevailing(reply, attempt.reply());
-                mayGoOn = attempt.mayGoOn();
-            }
-            if (mayGoOn && lookup != null) {
-                lookup.noServerResponded();
-            }
-            mayGoOn = mayGoOn && !pauseBeforeNextRound(by);
+        Result<Response<A>> result =
+                calls.call(
+                        repeat,
+                        by,
+                        (server, permit) ->
+                                connected(
+                                        server,
+                                        by,
+                                        link -> send(link, permit, method, request, by)));
+        Response<A> response = result.response();
+        if (response == null) {
+            return new Reply.NoResponse<>(result.problem());
         }
-        return closed.getCount() > 0 ? reply : new Reply.NoResponse<>("the DCS client is closed");
-    }
-
-    private static <A> Reply<A> prevailing(Reply<A> earlier, Reply<A> later) {
-        return earlier instanceof Reply.NoResponse<A> before
-                        && later instanceof Reply.NoResponse<A> now
-                ? new Reply.NoResponse<>(TlsFailures.prevailing(before.problem(), now.problem()))
-                : later;
-    }
-
-    private List<Endpoint> servers(Deadline by) throws InterruptedException {
-        if (lookup != null) {
-            lookup.require(by);
+        if (response.reply() instanceof Reply.Answered<A>) {
+            Link from = response.from();
+            Watched stream = watched;
+            if (stream != null && !stream.server().equals(from.server())) {
+                stream.restart().run();
+            }
+            discovery.answered(
+                    from.server(), within -> authentication.clientUrls(from.channel(), within), by);
         }
-        return servers.resolved(by);
+        return response.reply();
     }
 
-    /// @return whether the client was closed in the meantime
-    private boolean pauseBeforeNextRound(Deadline by) throws InterruptedException {
-        long millis = Math.min(by.remaining().toMillis(), ROUND_PAUSE.toMillis());
-        return closed.await(millis, TimeUnit.MILLISECONDS);
+    private interface OverLink<R> {
+        Outcome<R> use(Link link) throws InterruptedException;
     }
 
-    /// @param mayGoOn whether the call can be retried, on this or another server
-    private record Attempt<A>(Reply<A> reply, boolean mayGoOn) {}
-
-    private <Q, A> Attempt<A> attempt(
-            Endpoint endpoint,
-            MethodDescriptor<Q, A> method,
-            Q request,
-            Repeat repeat,
-            Deadline by,
-            int triesLeft)
+    /// Connects to a server, and uses the connection unless it belongs to another etcd cluster.
+    private <R> Outcome<R> connected(Endpoint server, Deadline by, OverLink<R> then)
             throws InterruptedException {
-        if (closed.getCount() == 0) {
-            return new Attempt<>(new Reply.NoResponse<>("the DCS client is closed"), false);
-        }
-        Deadline share = share(by, triesLeft);
         ManagedChannel channel;
         try {
-            channel = channels.to(endpoint);
+            channel = channels.to(server);
         } catch (UncheckedIOException e) {
-            servers.leave(endpoint);
-            return new Attempt<>(new Reply.NoResponse<>(endpoint + ": " + Errors.text(e)), true);
+            return Outcome.noResponse(Kind.REJECTED, server + ": " + Errors.text(e));
         }
-        if (!isConnected(channel, share)) {
-            String problem = endpoint + whyUnreachable(channel, share);
-            channels.unreachable(endpoint);
-            return new Attempt<>(new Reply.NoResponse<>(problem), true);
+        String problem;
+        if (isConnected(channel, by)) {
+            problem = objection(server, channel, by);
+        } else {
+            problem = server + whyUnreachable(channel, by);
+            if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+                channels.unreachable(server, channel);
+            }
         }
-        String objection = objection(endpoint, channel, share);
-        if (objection != null) {
-            servers.leave(endpoint);
-            return new Attempt<>(new Reply.NoResponse<>(objection), true);
+        return problem == null
+                ? then.use(new Link(server, channel))
+                : Outcome.noResponse(by.hasPassed() ? Kind.TIMED_OUT : Kind.REJECTED, problem);
+    }
+
+    private <Q, A> Outcome<Response<A>> send(
+            Link link, Permit permit, MethodDescriptor<Q, A> method, Q request, Deadline by)
+            throws InterruptedException {
+        if (!permit.take()) {
+            return Outcome.noResponse(Kind.REJECTED, "not sent");
         }
-        Deadline own = repeat == Repeat.HARMLESS ? share : by;
-        Duration timeout = own.remaining();
-        Unary.Result<A> result = authentication.call(channel, method, request, own);
-        if (result instanceof Unary.Result.Answer<A>(A answer)) {
-            objection = servers.objection(endpoint, Responses.clusterId(answer));
-            if (objection != null) {
-                return new Attempt<>(new Reply.NoResponse<>(objection), true);
+        return switch (authentication.call(link.channel(), method, request, by)) {
+            case Unary.Result.Answer<A>(A answer) -> {
+                String objection = servers.objection(link.server(), Responses.clusterId(answer));
+                yield objection == null
+                        ? Outcome.answered(new Response<>(link, new Reply.Answered<>(answer)))
+                        : Outcome.noResponse(Kind.FAILED, objection);
             }
-            servers.prefer(endpoint);
-            onResponse.accept(endpoint);
-            discovery.answered(endpoint, within -> authentication.clientUrls(channel, within), by);
-            return new Attempt<>(new Reply.Answered<>(answer), false);
-        }
-        Status status = ((Unary.Result.Failure<A>) result).status();
-        String problem = endpoint + ": " + Unary.words(status);
-        return switch (FailureKind.of(status)) {
-            case DENIED -> {
-                // No call made here has a precondition that can fail this way, so the cause is the
-                // server's state.
-                if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
-                    servers.leave(endpoint);
-                }
-                yield new Attempt<>(new Reply.Denied<>(status, problem), false);
-            }
-            case CANNOT_SERVE -> {
-                servers.leave(endpoint);
-                yield new Attempt<>(new Reply.NoResponse<>(problem), true);
-            }
-            case UNKNOWN -> {
-                if (status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
-                    servers.leave(endpoint);
-                } else if (timeout.compareTo(DROPPED_AFTER) >= 0) {
-                    channels.drop(endpoint);
-                }
-                yield new Attempt<>(new Reply.NoResponse<>(problem), repeat == Repeat.HARMLESS);
-            }
+            case Unary.Result.Failure<A>(Status status) -> failure(link, status);
         };
     }
 
-    private Deadline share(Deadline by, int triesLeft) {
-        Duration left = by.remaining();
-        Duration part = left.dividedBy(triesLeft);
-        return by.within(part.compareTo(SHORTEST_TRY) < 0 ? SHORTEST_TRY : part);
+    private static <A> Outcome<Response<A>> failure(Link link, Status status) {
+        String problem = link.server() + ": " + Unary.words(status);
+        return switch (FailureKind.of(status)) {
+            case DENIED -> {
+                Response<A> denial = new Response<>(link, new Reply.Denied<>(status, problem));
+                // No call made here has a precondition that can fail this way, so the cause is the
+                // server's state.
+                yield status.getCode() == Status.Code.FAILED_PRECONDITION
+                        ? Outcome.error(Kind.UNSUITABLE, denial, problem)
+                        : Outcome.answered(denial);
+            }
+            case CANNOT_SERVE -> Outcome.noResponse(Kind.REJECTED, problem);
+            case UNKNOWN ->
+                    Outcome.noResponse(
+                            status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                                    ? Kind.TIMED_OUT
+                                    : Kind.FAILED,
+                            problem);
+        };
+    }
+
+    private void reconnect(Endpoint server) {
+        channels.retire(server);
+        Watched stream = watched;
+        if (stream != null && stream.server().equals(server)) {
+            stream.restart().run();
+        }
     }
 
     /// gRPC reveals why a channel has failed only in the status of a call, which fails at once.
@@ -273,13 +245,9 @@ final class Etcd3Wire implements AutoCloseable {
     private static boolean isConnected(ManagedChannel channel, Deadline by)
             throws InterruptedException {
         ConnectivityState state = channel.getState(true);
-        if (state == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.resetConnectBackoff();
-        }
-        boolean wasRefusedBefore = state == ConnectivityState.TRANSIENT_FAILURE;
         while (state != ConnectivityState.READY) {
             if (state == ConnectivityState.SHUTDOWN
-                    || (state == ConnectivityState.TRANSIENT_FAILURE && !wasRefusedBefore)) {
+                    || state == ConnectivityState.TRANSIENT_FAILURE) {
                 return false;
             }
             CountDownLatch changed = new CountDownLatch(1);
@@ -287,7 +255,6 @@ final class Etcd3Wire implements AutoCloseable {
             if (!changed.await(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
                 return false;
             }
-            wasRefusedBefore = false;
             state = channel.getState(true);
         }
         return true;
@@ -295,36 +262,26 @@ final class Etcd3Wire implements AutoCloseable {
 
     /// Returns an established connection for a stream.
     ///
-    /// @param moved called when calls have moved to another server. A stream to a lost host would
-    ///   stay silent until its keepalive fails
+    /// @param moved called when calls have moved to another connection. A stream to a lost host
+    ///   would stay silent until its keepalive fails
     /// @return null if no server is reachable in time
     EtcdAuthentication.@Nullable Signed stream(Deadline by, Runnable moved)
             throws InterruptedException {
-        List<Endpoint> order = servers(by);
-        for (int i = 0; i < order.size() && closed.getCount() > 0; i++) {
-            try {
-                ManagedChannel channel = channels.to(order.get(i));
-                Deadline share = share(by, order.size() - i);
-                if (isConnected(channel, share)
-                        && objection(order.get(i), channel, share) == null) {
-                    Endpoint streamed = order.get(i);
-                    onResponse =
-                            server -> {
-                                if (!server.equals(streamed)) {
-                                    moved.run();
-                                }
-                            };
-                    return authentication.signed(channel, by);
-                }
-            } catch (UncheckedIOException e) {
-                // Ordinary calls report this error.
-            }
+        Link link =
+                calls.<Link>call(
+                                Repeat.HARMLESS,
+                                by,
+                                (server, _) -> connected(server, by, Outcome::answered))
+                        .response();
+        if (link == null) {
+            return null;
         }
-        return null;
+        watched = new Watched(link.server(), moved);
+        return authentication.signed(link.channel(), by);
     }
 
     boolean isClosed() {
-        return closed.getCount() == 0;
+        return closed;
     }
 
     TimeSource time() {
@@ -333,7 +290,8 @@ final class Etcd3Wire implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        closed = true;
+        calls.close();
         channels.close();
     }
 }

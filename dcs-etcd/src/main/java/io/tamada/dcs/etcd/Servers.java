@@ -1,13 +1,13 @@
 package io.tamada.dcs.etcd;
 
 import io.tamada.dcs.HostAddresses;
+import io.tamada.dcs.call.ServerOrder;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class Servers {
     private final HostAddresses addresses;
     private final ClusterIdentity identity;
+    private final ServerOrder<Endpoint> order = new ServerOrder<>();
     private List<Endpoint> configured;
     private List<Endpoint> learned = List.of();
     private boolean encrypted;
-    private @Nullable Endpoint first;
 
     Servers(List<Endpoint> configured, boolean encrypted, TimeSource time) {
         this.addresses = new HostAddresses(time);
@@ -32,9 +32,12 @@ final class Servers {
     /// Returns the servers in the order to try them, starting with the last one that responded.
     /// Those of another cluster come last.
     synchronized List<Endpoint> inOrder() {
-        List<Endpoint> order = new ArrayList<>(expanded(names()));
-        Collections.rotate(order, -Math.max(0, order.indexOf(first)));
-        order.sort(Comparator.comparing(identity::isForeign));
+        return order.sort(expanded(names())).stream()
+                .sorted(Comparator.comparing(identity::isForeign))
+                .toList();
+    }
+
+    ServerOrder<Endpoint> order() {
         return order;
     }
 
@@ -44,13 +47,13 @@ final class Servers {
         for (Endpoint name : names) {
             var _ = addresses.of(name.host(), by.within(Duration.ZERO));
         }
-        List<Endpoint> order = inOrder();
-        if (order.isEmpty() || order.getFirst().address() != null) {
-            return order;
+        List<Endpoint> all = inOrder();
+        if (all.isEmpty() || all.getFirst().address() != null) {
+            return all;
         }
         var _ =
                 addresses.of(
-                        order.getFirst().host(), by.within(by.remaining().dividedBy(order.size())));
+                        all.getFirst().host(), by.within(by.remaining().dividedBy(all.size())));
         return inOrder();
     }
 
@@ -103,19 +106,6 @@ final class Servers {
     /// Adds the servers from etcd's member list to the configured ones.
     synchronized void learn(List<Endpoint> found) {
         learned = List.copyOf(found);
-    }
-
-    /// Tries this server first from now on, because it responded.
-    synchronized void prefer(Endpoint endpoint) {
-        first = endpoint;
-    }
-
-    /// Tries the next server first, because this one failed or timed out.
-    synchronized void leave(Endpoint endpoint) {
-        List<Endpoint> order = inOrder();
-        if (order.size() > 1 && order.getFirst().equals(endpoint)) {
-            first = order.get(1);
-        }
     }
 
     /// Whether a server must show its cluster ID before it gets a request.

@@ -9,6 +9,7 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.tamada.dcs.call.ServerCalls.Repeat;
 import io.tamada.dcs.etcd.Etcd3Wire.Reply;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.Eventually;
@@ -17,6 +18,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +48,22 @@ class Etcd3WireTest {
                         }
                     }
                 };
+        return server(keys);
+    }
+
+    /// A server that leaves it to the test when a request is answered.
+    private static Server holding(Consumer<StreamObserver<TxnResponse>> onRequest)
+            throws IOException {
+        return server(
+                new KVGrpc.KVImplBase() {
+                    @Override
+                    public void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
+                        onRequest.accept(answer);
+                    }
+                });
+    }
+
+    private static Server server(KVGrpc.KVImplBase keys) throws IOException {
         return NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(keys)
@@ -65,7 +86,7 @@ class Etcd3WireTest {
         return wire.call(
                 KVGrpc.getTxnMethod(),
                 TxnRequest.getDefaultInstance(),
-                Etcd3Wire.Repeat.NEVER,
+                Repeat.NEVER,
                 Deadline.after(Stores.TIME, Eventually.scaled(Duration.ofSeconds(20))));
     }
 
@@ -89,6 +110,32 @@ class Etcd3WireTest {
             assertThat(written(wire)).isInstanceOf(Reply.Answered.class);
         } finally {
             List.of(failing, well).forEach(Server::shutdownNow);
+        }
+    }
+
+    @Test
+    void aSlowResponseIsUsedAfterTheOtherServersHaveBeenAsked() throws Exception {
+        Queue<StreamObserver<TxnResponse>> asked = new ConcurrentLinkedQueue<>();
+        AtomicInteger requests = new AtomicInteger();
+        Consumer<StreamObserver<TxnResponse>> onRequest =
+                answer -> {
+                    asked.add(answer);
+                    if (requests.incrementAndGet() == 3) {
+                        asked.element().onNext(TxnResponse.getDefaultInstance());
+                        asked.element().onCompleted();
+                    }
+                };
+        Server[] servers = {holding(onRequest), holding(onRequest), holding(onRequest)};
+        try (Etcd3Wire wire = wire(servers)) {
+            assertThat(
+                            wire.call(
+                                    KVGrpc.getTxnMethod(),
+                                    TxnRequest.getDefaultInstance(),
+                                    Repeat.HARMLESS,
+                                    Deadline.after(Stores.TIME, Duration.ofSeconds(30))))
+                    .isInstanceOf(Reply.Answered.class);
+        } finally {
+            List.of(servers).forEach(Server::shutdownNow);
         }
     }
 

@@ -91,7 +91,7 @@ final class FakeLeaderKey implements AutoCloseable {
     }
 
     private String node(long at) {
-        return "{\"node\":{\"key\":\"%s\",\"value\":\"a\",\"modifiedIndex\":%d,\"createdIndex\":%d,\"ttl\":20}}"
+        return "{\"node\":{\"key\":\"%s\",\"value\":\"a\",\"modifiedIndex\":%d,\"createdIndex\":%d,\"expiration\":\"2027-01-01T00:00:20Z\",\"ttl\":20}}"
                 .formatted(path, at, created);
     }
 

@@ -2,6 +2,12 @@ package io.tamada.dcs.kubernetes;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.dcs.call.Outcome;
+import io.tamada.dcs.call.Outcome.Kind;
+import io.tamada.dcs.call.ServerCalls;
+import io.tamada.dcs.call.ServerCalls.Permit;
+import io.tamada.dcs.call.ServerCalls.Repeat;
+import io.tamada.dcs.call.ServerCalls.Result;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.port.PlatformThreads;
@@ -12,6 +18,7 @@ import java.net.NoRouteToHostException;
 import java.net.Proxy;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -41,9 +48,7 @@ final class Api implements AutoCloseable {
     /// The read timeout of a watch. The server sends a bookmark every minute.
     private static final Duration WATCH_READ_TIMEOUT = Duration.ofSeconds(90);
 
-    private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
-    private static final String TOO_LATE = "request to the API server timed out";
     private static final int REQUESTS_MAX = 32;
     private static final MediaType JSON = MediaType.get("application/json");
     private static final MediaType MERGE_PATCH = MediaType.get("application/merge-patch+json");
@@ -55,7 +60,7 @@ final class Api implements AutoCloseable {
     private final DeduplicatingErrorLog errorLog = new DeduplicatingErrorLog();
     private final ExecutorService threads = PlatformThreads.pool("kubernetes-call");
     private final OkHttpClient client;
-    private volatile boolean closed;
+    private final ServerCalls<HttpUrl> calls;
 
     Api(KubernetesSettings settings, Credentials credentials) {
         this.settings = settings;
@@ -71,7 +76,7 @@ final class Api implements AutoCloseable {
                         .client()
                         .newBuilder()
                         .dispatcher(dispatcher)
-                        .protocols(java.util.List.of(Protocol.HTTP_1_1))
+                        .protocols(List.of(Protocol.HTTP_1_1))
                         .pingInterval(Duration.ZERO)
                         .connectTimeout(CONNECT_MAX)
                         .readTimeout(WATCH_READ_TIMEOUT)
@@ -82,7 +87,29 @@ final class Api implements AutoCloseable {
                         .hostnameVerifier(
                                 servers.verifier(credentials.client().hostnameVerifier()));
         builder.interceptors().addFirst(Api::catchingRuntimeErrors);
-        this.client = builder.build();
+        this.client = builder.addNetworkInterceptor(Api::permitted).build();
+        this.calls = new ServerCalls<>(new Connections(), servers.order(), PAUSE_MAX);
+    }
+
+    private final class Connections implements ServerCalls.Servers<HttpUrl> {
+        @Override
+        public List<HttpUrl> inOrder(Deadline by) {
+            return servers.inOrder();
+        }
+
+        @Override
+        public void reconnect(HttpUrl server) {
+            client.connectionPool().evictAll();
+        }
+    }
+
+    /// Runs when the connection has been established, and nothing has been sent.
+    private static Response permitted(okhttp3.Interceptor.Chain chain) throws IOException {
+        Permit permit = chain.request().tag(Permit.class);
+        if (permit != null && !permit.take()) {
+            throw new IOException("not sent");
+        }
+        return chain.proceed(chain.request());
     }
 
     /// Converts a client exception that is not a network error, such as a missing token file, into
@@ -121,24 +148,27 @@ final class Api implements AutoCloseable {
     }
 
     private Answer retried(ApiRequest request, Deadline by) throws InterruptedException {
-        Duration pause = PAUSE;
-        String problem = "";
-        boolean renewed = false;
-        while (true) {
-            Answer answer = askedOnce(request, by);
-            if (answer instanceof Answer.Answered a && a.status() == 401 && !renewed) {
-                renewCredentials();
-                renewed = true;
-                continue;
-            }
-            Duration wait = answer.pauseOr(pause);
-            if (!mayRepeat(request, answer) || by.remaining().compareTo(wait) <= 0) {
-                return explained(answer, problem);
-            }
-            problem = problem(answer, problem);
-            TimeUnit.NANOSECONDS.sleep(wait.toNanos());
-            pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : pause;
+        Answer answer = called(request, by);
+        if (answer instanceof Answer.Answered answered && answered.status() == 401) {
+            renewCredentials();
+            return called(request, by);
         }
+        return answer;
+    }
+
+    private Answer called(ApiRequest request, Deadline by) throws InterruptedException {
+        Result<Answer.Answered> result =
+                calls.call(
+                        request.verb().isRead() ? Repeat.HARMLESS : Repeat.NEVER,
+                        by,
+                        (server, permit) -> send(request, server, permit, by));
+        Answer.Answered response = result.response();
+        if (response != null) {
+            return response;
+        }
+        // If one connection is dead, the others in the pool may be dead too.
+        client.connectionPool().evictAll();
+        return new Answer.NoResponse(result.problem(), result.copies() > 0);
     }
 
     /// The server checks the client certificate with every request, and an open connection keeps
@@ -146,15 +176,6 @@ final class Api implements AutoCloseable {
     private void renewCredentials() {
         credentials.renew();
         client.connectionPool().evictAll();
-    }
-
-    private boolean mayRepeat(ApiRequest request, Answer answer) {
-        return switch (answer) {
-            case Answer.NoResponse(_, boolean sent) ->
-                    !closed && (!sent || request.verb().isRead());
-            case Answer.Answered answered ->
-                    answered.status() == 429 || (isBusy(answered) && request.verb().isRead());
-        };
     }
 
     /// Returns the log for errors that an operator must fix.
@@ -167,47 +188,38 @@ final class Api implements AutoCloseable {
         return settings.busyCodes().contains(answered.status()) || answered.pause() != null;
     }
 
-    /// An earlier error is more informative than the final timeout.
-    private static Answer explained(Answer last, String problem) {
-        return last instanceof Answer.NoResponse(String said, boolean sent)
-                        && said.equals(TOO_LATE)
-                        && !problem.isEmpty()
-                ? new Answer.NoResponse(problem, sent)
-                : last;
-    }
-
-    private static String problem(Answer answer, String before) {
-        return switch (answer) {
-            case Answer.NoResponse(String said, _) ->
-                    said.equals(TOO_LATE) ? before : TlsFailures.prevailing(before, said);
-            case Answer.Answered answered -> answered.problem();
-        };
-    }
-
-    private Answer askedOnce(ApiRequest request, Deadline by) throws InterruptedException {
-        if (closed) {
-            return new Answer.NoResponse("the DCS client is closed", false);
-        }
-        Duration share = servers.share(by.remaining());
-        if (!share.isPositive()) {
-            return new Answer.NoResponse("deadline expired before the request was sent", false);
-        }
-        HttpUrl server = servers.current();
-        Call call = client.newCall(http(request, server));
+    private Outcome<Answer.Answered> send(
+            ApiRequest request, HttpUrl server, Permit permit, Deadline by)
+            throws InterruptedException {
+        Call call = client.newCall(http(request, server).tag(Permit.class, permit).build());
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         call.enqueue(new Receiver(answer, server));
         try {
-            return answer.get(share.toNanos(), TimeUnit.NANOSECONDS);
+            return switch (answer.get(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
+                case Answer.NoResponse(String problem, boolean sent) ->
+                        Outcome.noResponse(sent ? Kind.FAILED : Kind.REJECTED, problem);
+                case Answer.Answered response -> outcome(response);
+            };
         } catch (TimeoutException _) {
-            servers.failed(server);
-            // If one connection is dead, the others in the pool may be dead too.
-            client.connectionPool().evictAll();
-            return new Answer.NoResponse(TOO_LATE, true);
+            return Outcome.noResponse(Kind.TIMED_OUT, server + ": request timed out");
         } catch (ExecutionException e) {
-            return new Answer.NoResponse("no response: " + e.getCause(), true);
+            return Outcome.noResponse(Kind.FAILED, "no response: " + e.getCause());
         } finally {
             call.cancel();
         }
+    }
+
+    private Outcome<Answer.Answered> outcome(Answer.Answered response) {
+        if (isBusy(response)) {
+            return new Outcome<>(
+                    response.status() == 429 ? Kind.REJECTED : Kind.FAILED,
+                    response,
+                    response.problem(),
+                    response.pauseOr(Duration.ZERO));
+        }
+        return response.status() >= 500
+                ? Outcome.error(Kind.UNSUITABLE, response, response.problem())
+                : Outcome.answered(response);
     }
 
     /// Adds advice to authentication and permission errors. A missing rule is logged once.
@@ -252,7 +264,7 @@ final class Api implements AutoCloseable {
     /// @throws IOException if the server does not respond
     Watching watch(ApiRequest request) throws IOException {
         HttpUrl server = servers.current();
-        Call call = client.newCall(http(request, server));
+        Call call = client.newCall(http(request, server).build());
         try {
             Response response = call.execute();
             switch (response.code()) {
@@ -271,12 +283,14 @@ final class Api implements AutoCloseable {
                     }
                 }
                 default -> {
-                    // The caller handles the status.
+                    if (response.code() == 429 || response.code() >= 500) {
+                        servers.order().leave(server);
+                    }
                 }
             }
             return new Watching(call, response);
         } catch (IOException e) {
-            servers.failed(server);
+            servers.order().leave(server);
             throw e;
         }
     }
@@ -290,7 +304,7 @@ final class Api implements AutoCloseable {
         }
     }
 
-    private Request http(ApiRequest request, HttpUrl server) {
+    private Request.Builder http(ApiRequest request, HttpUrl server) {
         HttpUrl.Builder url = server.newBuilder().addPathSegments(request.path());
         request.query().forEach(url::addQueryParameter);
         String text = request.body();
@@ -306,12 +320,11 @@ final class Api implements AutoCloseable {
                 .header("Accept", "application/json")
                 // Compression would delay events until a block is full.
                 .header("Accept-Encoding", "identity")
-                .method(request.verb().method(), body)
-                .build();
+                .method(request.verb().method(), body);
     }
 
     /// Converts a response or failure to an [Answer].
-    private final class Receiver implements Callback {
+    private static final class Receiver implements Callback {
         private final CompletableFuture<Answer> answer;
         private final HttpUrl server;
 
@@ -331,7 +344,6 @@ final class Api implements AutoCloseable {
 
         @Override
         public void onFailure(Call call, IOException e) {
-            servers.failed(server);
             answer.complete(noResponse(e));
         }
 
@@ -391,7 +403,7 @@ final class Api implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
+        calls.close();
         client.dispatcher().cancelAll();
         threads.shutdownNow();
         client.connectionPool().evictAll();

@@ -1,34 +1,35 @@
 package io.tamada.dcs.kubernetes;
 
-import java.time.Duration;
+import io.tamada.dcs.call.ServerOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.net.ssl.HostnameVerifier;
 import okhttp3.HttpUrl;
 
-/// The addresses of the API server: the configured one, or the servers behind it.
+/// The addresses of the API server: those behind the configured one, and then that one itself.
 final class Servers {
 
-    private static final Duration SHARE_MIN = Duration.ofSeconds(1);
-
     private final HttpUrl given;
-    private List<HttpUrl> all;
-    private boolean known;
+    private final ServerOrder<HttpUrl> order = new ServerOrder<>();
+    private List<HttpUrl> behind = List.of();
+    private boolean forbidden;
 
     Servers(HttpUrl given) {
         this.given = given;
-        this.all = List.of(given);
     }
 
-    /// True while the addresses behind the configured one still need to be looked up.
+    /// True while the addresses behind the configured one need to be looked up: at first, and when
+    /// all of them have failed.
     synchronized boolean isUnknown() {
-        return !known;
+        return !forbidden && !behind.contains(current());
     }
 
     /// Keeps using the configured address.
     synchronized void giveUp() {
-        known = true;
+        forbidden = true;
+        behind = List.of();
     }
 
     /// Uses the addresses of an Endpoints object.
@@ -49,8 +50,8 @@ final class Servers {
             }
         }
         if (!found.isEmpty()) {
-            all = found;
-            known = true;
+            behind = found;
+            order.leave(given);
         }
     }
 
@@ -58,29 +59,16 @@ final class Servers {
         return parts.get(key) instanceof List<?> items ? items : List.of();
     }
 
-    synchronized HttpUrl current() {
-        return all.getFirst();
+    ServerOrder<HttpUrl> order() {
+        return order;
     }
 
-    /// Switches to the next server. When all have failed, they are looked up again through the
-    /// configured address.
-    synchronized void failed(HttpUrl server) {
-        if (!current().equals(server)) {
-            // Several requests can fail on the same server. Do not skip the next one.
-            return;
-        }
-        if (all.size() > 1) {
-            all = new ArrayList<>(all.subList(1, all.size()));
-        } else if (!server.equals(given)) {
-            all = List.of(given);
-            known = false;
-        }
+    synchronized List<HttpUrl> inOrder() {
+        return order.sort(Stream.concat(behind.stream(), Stream.of(given)).distinct().toList());
     }
 
-    /// Returns the time allowed for one server, leaving time to try another.
-    synchronized Duration share(Duration left) {
-        Duration share = left.dividedBy(all.size());
-        return share.compareTo(SHARE_MIN) >= 0 || left.compareTo(SHARE_MIN) < 0 ? share : SHARE_MIN;
+    HttpUrl current() {
+        return inOrder().getFirst();
     }
 
     /// Also accepts a certificate for the configured address, whichever address was used to

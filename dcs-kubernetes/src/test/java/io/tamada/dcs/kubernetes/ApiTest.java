@@ -23,7 +23,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Requests on connections that break.
 class ApiTest {
@@ -56,6 +60,60 @@ class ApiTest {
             assertThat(api.ask(REQUEST, Deadline.after(TIME, Duration.ofMillis(300))))
                     .isInstanceOf(Answer.NoResponse.class);
             assertThat(ask.call()).isInstanceOf(Answer.Answered.class);
+        }
+    }
+
+    private static int status(Answer answer) {
+        return answer instanceof Answer.Answered answered ? answered.status() : 0;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {429, 500, 501, 503})
+    void aReadPassesOverAServerThatRespondsWithErrors(int status) throws Exception {
+        try (ScriptedApi service = new ScriptedApi();
+                ScriptedApi failing = new ScriptedApi();
+                ScriptedApi well = new ScriptedApi();
+                Api api = service.bypassedFor(failing, well)) {
+            failing.says(_ -> Reply.failure(status).pausing(600));
+            well.says(_ -> Reply.of("{}"));
+
+            assertThat(status(api.ask(REQUEST, within(Duration.ofSeconds(30))))).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aFailedWriteIsNotRepeatedAndTheNextGoesToAnotherServer() throws Exception {
+        ApiRequest write = ApiRequest.delete("default", "configmaps", "a");
+        try (ScriptedApi service = new ScriptedApi();
+                ScriptedApi failing = new ScriptedApi();
+                ScriptedApi well = new ScriptedApi();
+                Api api = service.bypassedFor(failing, well)) {
+            failing.says(_ -> Reply.failure(500));
+            well.says(_ -> Reply.of("{}"));
+            assertThat(status(api.ask(write, within(Duration.ofSeconds(30))))).isEqualTo(500);
+
+            assertThat(status(api.ask(write, within(Duration.ofSeconds(30))))).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aSlowResponseIsUsedAfterTheOtherServerHasBeenAsked() throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        Function<String, Reply> onlyTheFirstIsAnswered =
+                _ -> {
+                    if (requests.incrementAndGet() > 1) {
+                        return Reply.failure(503);
+                    }
+                    Eventually.await("another request", () -> requests.get() > 1);
+                    return Reply.of("{}");
+                };
+        try (ScriptedApi service = new ScriptedApi();
+                ScriptedApi one = new ScriptedApi();
+                ScriptedApi two = new ScriptedApi();
+                Api api = service.bypassedFor(one, two)) {
+            List.of(service, one, two).forEach(server -> server.says(onlyTheFirstIsAnswered));
+
+            assertThat(status(api.ask(REQUEST, within(Duration.ofSeconds(30))))).isEqualTo(200);
         }
     }
 

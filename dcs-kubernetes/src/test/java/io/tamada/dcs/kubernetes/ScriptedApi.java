@@ -3,6 +3,9 @@ package io.tamada.dcs.kubernetes;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +18,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import okhttp3.Headers;
 import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
@@ -59,9 +64,37 @@ final class ScriptedApi implements AutoCloseable {
 
     /// A client of it, or of what stands between.
     static Api client(int port) {
+        return client(port, false);
+    }
+
+    /// A client that has looked up these servers behind this one.
+    Api bypassedFor(ScriptedApi... servers) throws InterruptedException {
+        String ports =
+                Stream.of(servers)
+                        .map(each -> "{\"name\":\"https\",\"port\":" + each.port() + "}")
+                        .collect(Collectors.joining(","));
+        says(_ ->
+                Reply.of(
+                        """
+                        {"metadata":{"name":"kubernetes","resourceVersion":"1"},
+                         "subsets":[{"addresses":[{"ip":"127.0.0.1"}],"ports":[%s]}]}
+                        """
+                                .formatted(ports)));
+        Api api = client(port(), true);
+        api.findServers(Deadline.after(new SystemTime(), Eventually.LIMIT));
+        says(_ -> Reply.failure(404));
+        return api;
+    }
+
+    private static Api client(int port, boolean bypasses) {
         return new Api(
                 KubernetesSettings.of(
-                        ConfigDocument.of(Map.of("labels", Map.of("application", "tamada")))),
+                        ConfigDocument.of(
+                                Map.of(
+                                        "labels",
+                                        Map.of("application", "tamada"),
+                                        "bypass_api_service",
+                                        bypasses))),
                 new Credentials(
                         new OkHttpClient(),
                         HttpUrl.get("http://127.0.0.1:" + port + "/"),

@@ -30,8 +30,8 @@ class ServersTest {
     void several_requests_that_fail_with_one_server_cost_only_that_one() {
         Servers servers = behind();
         assertThat(servers.current()).isEqualTo(FIRST);
-        servers.failed(FIRST);
-        servers.failed(FIRST);
+        servers.order().leave(FIRST);
+        servers.order().leave(FIRST);
         assertThat(servers.current()).isEqualTo(SECOND);
         assertThat(servers.isUnknown()).isFalse();
     }
@@ -39,11 +39,11 @@ class ServersTest {
     @Test
     void when_all_have_failed_the_service_is_asked_for_others() {
         Servers servers = behind();
-        servers.failed(FIRST);
-        servers.failed(SECOND);
+        servers.order().leave(FIRST);
+        servers.order().leave(SECOND);
         assertThat(servers.current()).isEqualTo(SERVICE);
         assertThat(servers.isUnknown()).isTrue();
-        servers.failed(SERVICE);
-        assertThat(servers.current()).isEqualTo(SERVICE);
+        servers.order().leave(SERVICE);
+        assertThat(servers.current()).isEqualTo(FIRST);
     }
 }

@@ -1,0 +1,88 @@
+package io.tamada.dcs.call;
+
+import io.tamada.ha.port.PlatformThreads;
+import io.tamada.ha.time.Deadline;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import org.jspecify.annotations.Nullable;
+
+/// Makes each call to whichever server answers it. Thread-safe.
+///
+/// Every attempt has the call's whole deadline. Dividing it among the servers would fail a call
+/// whenever all of them are slower than their part. While an attempt is late, the next server is
+/// tried too, and the first answer is used. A call that is not repeatable is sent again only after
+/// a server has certainly not applied it.
+public final class ServerCalls<S> implements AutoCloseable {
+
+    private final Servers<S> servers;
+    private final ServerOrder<S> order;
+    private final Duration pauseMax;
+    private final ExecutorService threads = PlatformThreads.pool("dcs-call");
+    private volatile boolean closed;
+
+    /// A backend's servers.
+    public interface Servers<S> {
+        /// Returns the servers as sorted by the [ServerOrder].
+        ///
+        /// @param by how long a lookup may be waited for
+        List<S> inOrder(Deadline by) throws InterruptedException;
+
+        /// Makes later requests use a new connection. Requests in progress must go on.
+        void reconnect(S server);
+
+        /// Called, possibly often, while a call has tried all servers without an answer.
+        default void exhausted() {}
+
+        /// Returns the problem to report while there are no servers.
+        default String whyNone() {
+            return "no DCS server is known";
+        }
+    }
+
+    /// Whether a call that may have been applied can be sent again.
+    public enum Repeat {
+        HARMLESS,
+        NEVER
+    }
+
+    /// Makes one attempt, on a thread of its own, and returns by the call's deadline.
+    public interface Request<S, R> {
+        Outcome<R> send(S server, Permit permit) throws InterruptedException;
+    }
+
+    /// Separates connecting, which any number of attempts may do, from sending.
+    public interface Permit {
+        /// Must be called before the request is sent, and is best called once connected. An attempt
+        /// that is answered without it tells nothing about the server.
+        ///
+        /// @return false if the request must not be sent; the attempt's outcome is then ignored
+        boolean take();
+    }
+
+    /// The result of a call.
+    ///
+    /// @param response the answer, or else the last error response; null for neither
+    /// @param problem why there is no answer; empty if there is one
+    /// @param copies how many requests may have been applied
+    public record Result<R>(@Nullable R response, String problem, int copies) {}
+
+    /// @param pauseMax the limit for the growing pause between a call's requests to one server
+    public ServerCalls(Servers<S> servers, ServerOrder<S> order, Duration pauseMax) {
+        this.servers = servers;
+        this.order = order;
+        this.pauseMax = pauseMax;
+    }
+
+    /// Returns with the first answer, when no further attempt is allowed, or at the deadline.
+    public <R> Result<R> call(Repeat repeat, Deadline by, Request<S, R> request)
+            throws InterruptedException {
+        return new Call<>(servers, order, threads, pauseMax, repeat, by, request).run(() -> closed);
+    }
+
+    /// Ends all calls. The backend ends their attempts by closing its connections.
+    @Override
+    public void close() {
+        closed = true;
+    }
+}
