@@ -87,7 +87,8 @@ sealed interface Etcd2Reply {
     /// @param modified changes with every write, including renewals
     /// @param created changes when the key is created or overwritten unconditionally, but not on a
     ///   renewal or compare-and-swap
-    /// @param expires whether the key has a TTL
+    /// @param expires whether the key has a TTL. The field `ttl` does not tell, because etcd omits
+    ///   it between the expiry and the removal
     record Node(
             String path,
             @Nullable String value,
@@ -114,7 +115,7 @@ sealed interface Etcd2Reply {
                     map.get("value") instanceof String value ? value : null,
                     map.get("modifiedIndex") instanceof Long index ? index : 0,
                     map.get("createdIndex") instanceof Long index ? index : 0,
-                    map.containsKey("ttl"),
+                    map.containsKey("expiration"),
                     children);
         }
     }

@@ -9,6 +9,7 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +81,20 @@ class Etcd2HttpTest {
     void stop() {
         servers.forEach(server -> server.stop(0));
         threads.shutdownNow();
+    }
+
+    /// etcd omits `ttl` between a key's expiry and its removal. A key that seemed to have lost its
+    /// lease would make the members wait for a whole `ttl` again.
+    @Test
+    void aKeyThatIsAboutToBeRemovedKeepsItsLease() throws Exception {
+        AtomicReference<Response> response = new AtomicReference<>(LEADER);
+        serve(response::get);
+        try (DistributedConfigStore store = store()) {
+            LeaderKey before = ((ReadResult.Seen) store.read(soon())).view().leader();
+            response.set(leader(""));
+
+            assertThat(((ReadResult.Seen) store.read(soon())).view().leader()).isEqualTo(before);
+        }
     }
 
     @Test
