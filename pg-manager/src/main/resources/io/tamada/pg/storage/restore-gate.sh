@@ -84,6 +84,16 @@ lacks_wal() (
     [ "$(head -c "$length" "$2" | cksum)" = "$(head -c "$length" "$gate_own" | cksum)" ]
 )
 
+# A WAL sender may have the standby's file open, and would not notice a new one. But a link into the
+# archive must not be written through.
+replace_own() {
+    if [ -f "$gate_own" ] && [ ! -L "$gate_own" ] && [ "$(stat -c %h "$gate_own")" = 1 ]; then
+        cat "$1" 1<>"$gate_own"
+    else
+        mv "$1" "$gate_own"
+    fi
+}
+
 # Makes the first $3 of the $4 bytes of the copy $2 the standby's own segment $1. If PostgreSQL
 # restored it, archive_mode = always would archive it, and the archive would refuse it for good.
 keep_cut() (
@@ -94,12 +104,13 @@ keep_cut() (
         { head -c "$3" "$2" && head -c $(($4 - $3)) /dev/zero; } >"$cut" &&
         ! lacks_wal "$1" "$cut" &&
         true >"$status.done" && rm -f "$status.ready" &&
-        sync "$cut" "${status%/*}" && mv "$cut" "$gate_own" && sync "${2%/*}"
+        sync "$cut" "${status%/*}" && replace_own "$cut" && sync "$gate_own" "${2%/*}"
     rm -f "$cut"
 )
 
 # Runs in a process of its own, which the agent kills to give up the request.
 request() (
+    exec 2>&3 3>&-
     /bin/sh -c "$3" || exit
     case $1 in *.history) exit 0 ;; esac
     # PostgreSQL judges a file that is missing or empty.
@@ -131,7 +142,8 @@ esac
 
 # The agent removes this file before it kills the request.
 true >"$gate_state.open"
-request "$@"
+# The shell would report that kill in the server's log.
+request "$@" 3>&2 2>/dev/null
 gate_status=$?
 [ $gate_status -le 128 ] || [ -e "$gate_state.open" ] || exit 1
 exit $gate_status

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -125,6 +126,20 @@ class RestoreGateTest {
 
         assertThat(restores(SEGMENT)).as("for a server that ignores timeline 2").isTrue();
         assertThat(data.resolve(TARGET)).hasBinaryContent(abandoned);
+    }
+
+    @Test
+    void aWalSenderThatHasTheSegmentOpenSeesTheCutCopy() throws Exception {
+        Path own = Files.write(data.resolve("pg_wal/" + SEGMENT), segment(START, 0x1000, false));
+        Files.write(archive.resolve(SEGMENT), segment(START, SIZE, false));
+        Files.writeString(data.resolve("pg_wal/00000002.history"), "1\t1/305000\tno target\n");
+
+        try (InputStream sender = Files.newInputStream(own)) {
+            assertThat(restores("000000020000000100000003")).isFalse();
+            assertThat(restores(SEGMENT)).isFalse();
+
+            assertThat(sender.readAllBytes()).isEqualTo(segment(START, 0x5000, false));
+        }
     }
 
     @Test
