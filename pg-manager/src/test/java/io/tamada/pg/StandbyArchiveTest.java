@@ -289,6 +289,17 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
+    void inAPauseASilentArchiveDoesNotKeepAStandbyFromItsLivePrimary() throws IOException {
+        two.configure(Map.of("pause", true));
+        silence();
+
+        one.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_replication");
+        insert(one);
+
+        awaitRows(two, 100);
+    }
+
+    @Test
     void aRunningStandbyGetsTheScriptOfItsNewAgent() throws IOException {
         Path script = two.data().resolve("tamada.restore");
         List<String> current = lines(script);
@@ -363,6 +374,47 @@ class StandbyArchiveTest extends ServerFixture {
         archiveSegment(two);
 
         awaitRows(site, 101);
+    }
+
+    @Test
+    @Tag("full")
+    void aSiteThatStartsBehindASlowArchiveFindsTheNewTimeline() throws IOException {
+        TestServer site = member("site");
+        PostgresTask start = siteStart(site);
+        site.succeed(start);
+        site.succeed(FAST);
+        abandonRows();
+        two.sql("INSERT INTO public.t VALUES (0)");
+        archiveSegment(two);
+        Files.writeString(delay, "3.2");
+
+        site.succeed(start);
+
+        awaitRows(site, 101);
+    }
+
+    @Test
+    void aPromotionFirstFollowsTheArchiveToALostPrimarysTimeline() throws IOException {
+        TestServer three = member("three");
+        three.cloneAndStart(one);
+        three.succeed(FAST);
+        for (int i = 0; i < 3; i++) {
+            one.sql("CHECKPOINT");
+            archiveSegment(one);
+        }
+        abandonRows();
+        two.sql("INSERT INTO public.t VALUES (0)");
+        archiveSegment(two);
+        lose(two);
+        Files.writeString(delay, "0.5");
+        startAlone(three);
+        three.standby();
+
+        three.succeed(
+                new PostgresTask.Promote(
+                        Leases.held(), TestServer.PATIENCE, List.of(Timeline.of(2))));
+
+        assertThat(three.sql("SELECT count(*) FROM public.t")).isEqualTo("101");
     }
 
     @Test

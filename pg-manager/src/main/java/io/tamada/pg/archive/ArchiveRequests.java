@@ -2,14 +2,18 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.RequestLimit.Need;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.RestoreGate;
 import io.tamada.pg.storage.WalSegment;
@@ -17,8 +21,10 @@ import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a standby's requests to the archive from blocking its own WAL and its stream, which
@@ -34,6 +40,7 @@ public final class ArchiveRequests {
     private final ServerRuntimeState memory;
     private final Job job;
     private final Job updating;
+    private final Job probing;
     private final AtomicBoolean scriptUpdated = new AtomicBoolean();
 
     /// Used only by the job, so that the probing thread never waits for a file.
@@ -46,12 +53,19 @@ public final class ArchiveRequests {
     private volatile @Nullable OsProcess launched;
 
     private volatile boolean replaysOwnWal = true;
-    private volatile boolean promoting;
+    private volatile boolean hasBacklog;
+    private volatile @Nullable Deadline upstreamAliveUntil;
+
+    /// Held while a request is given up, so that this cannot end a promotion that begins meanwhile.
+    private final ReentrantLock deciding = new ReentrantLock();
+
+    private boolean promoting;
 
     public ArchiveRequests(Background background, ServerRuntimeState memory) {
         time = background.time();
         job = background.job("archive-requests");
         updating = background.job("restore-script");
+        probing = background.job("upstream-alive");
         this.memory = memory;
     }
 
@@ -68,11 +82,8 @@ public final class ArchiveRequests {
             }
             case LocalPostgres.Standby s -> {
                 replaysOwnWal = s.isReplayingOwn();
-                if (replaysOwnWal || s.replayed().isBefore(s.received()) || hasUpstream(instance)) {
-                    watch(instance);
-                } else {
-                    watched = null;
-                }
+                hasBacklog = s.replayed().isBefore(s.received());
+                watch(instance);
             }
             case LocalPostgres.Starting s when s.standby() -> starting(instance);
             default -> {}
@@ -99,7 +110,12 @@ public final class ArchiveRequests {
 
     /// A promotion decides by itself how long it waits for WAL that the standby lacks.
     void promoting(boolean now) {
-        promoting = now;
+        deciding.lock();
+        try {
+            promoting = now;
+        } finally {
+            deciding.unlock();
+        }
     }
 
     private void watch(PostgresInstance instance) {
@@ -120,8 +136,20 @@ public final class ArchiveRequests {
         if (resetsLimit.getAndSet(false)) {
             limit.reset();
         }
+        boolean hasAlternative = replaysOwnWal || hasBacklog || upstream(instance) != null;
+        if (!hasAlternative && !limit.hasMissedHistory(time.nanos())) {
+            return null;
+        }
         RunningRequest request = RunningRequest.of(instance);
         if (request != null) {
+            giveUpIfDue(instance, request);
+        }
+        return limit.isImpatient(time.nanos()) ? QUICK_POLL : POLL;
+    }
+
+    private void giveUpIfDue(PostgresInstance instance, RunningRequest request) throws IOException {
+        deciding.lock();
+        try {
             boolean wasPatient = !limit.isImpatient(time.nanos());
             Need need = need(instance, request.file());
             if (limit.givesUp(
@@ -129,35 +157,57 @@ public final class ArchiveRequests {
                     time.nanos())) {
                 LOG.log(
                         wasPatient ? System.Logger.Level.INFO : System.Logger.Level.DEBUG,
-                        "restore_command is too slow, giving up its request for {0}",
+                        "restore_command is too slow: giving up its request for {0}",
                         request.file());
                 request.giveUp();
             }
+        } finally {
+            deciding.unlock();
         }
-        return limit.isImpatient(time.nanos()) ? QUICK_POLL : POLL;
     }
 
     private Need need(PostgresInstance instance, String file) throws IOException {
-        // An operator may promote the server, which ends recovery at the first failed request.
-        if (memory.ordered.cluster().paused()) {
-            return Need.NEEDS_ANSWER;
-        }
         DataDirectory data = instance.data;
-        if (promoting || Files.exists(data.file("promote"))) {
-            return hasCompleteSegment(data, file) ? Need.HAS_FILE : Need.NEEDS_ANSWER;
+        ServerAddress upstream = upstream(instance);
+        // In a pause an operator may promote the server at any time, once its upstream is gone.
+        if (memory.ordered.cluster().paused() && !isAlive(instance, upstream)) {
+            return Need.NEEDS_ANSWER;
         }
         if (hasCompleteSegment(data, file)) {
             return Need.HAS_FILE;
         }
-        boolean alternative = hasUpstream(instance) || (replaysOwnWal && !data.hasBackupLabel());
-        return alternative && !lacksOwnHistory(data, file)
-                ? Need.HAS_ALTERNATIVE
-                : Need.NEEDS_ANSWER;
+        if (promoting || Files.exists(data.file("promote")) || lacksOwnHistory(data, file)) {
+            return Need.NEEDS_ANSWER;
+        }
+        if (upstream != null) {
+            return Need.HAS_UPSTREAM;
+        }
+        return replaysOwnWal && !data.hasBackupLabel() ? Need.HAS_OWN_WAL : Need.HAS_NOTHING;
     }
 
-    private boolean hasUpstream(PostgresInstance instance) {
+    private @Nullable ServerAddress upstream(PostgresInstance instance) {
         Upstream upstream = memory.role.upstream();
-        return upstream != null && RecoverySettings.address(upstream, instance.settings) != null;
+        return upstream == null ? null : RecoverySettings.address(upstream, instance.settings);
+    }
+
+    /// Whether the upstream has just accepted a replication connection. Returns immediately.
+    private boolean isAlive(PostgresInstance instance, @Nullable ServerAddress upstream) {
+        if (upstream == null) {
+            return false;
+        }
+        probing.poll(
+                RequestLimit.FIRST,
+                () -> {
+                    try {
+                        RemoteLogin.open(instance, SourceCheck.replication(instance, upstream))
+                                .close();
+                        upstreamAliveUntil = Deadline.after(time, RequestLimit.TURN);
+                    } catch (SQLException _) {
+                        upstreamAliveUntil = null;
+                    }
+                });
+        Deadline until = upstreamAliveUntil;
+        return until != null && !until.hasPassed();
     }
 
     /// A segment is flushed before the next one is begun.

@@ -32,6 +32,13 @@ public final class PromotionArchive {
     private static final Duration LONG = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
+    /// A standby that finds a new timeline asks for its history file several times, and then for a
+    /// segment on each timeline.
+    private static final int REQUESTS_PER_ROUND = 8;
+
+    /// Covers a standby's sleep between two rounds.
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
     private final TimeSource time;
     private final Job job;
     private final ArchiveRequests requests;
@@ -97,6 +104,7 @@ public final class PromotionArchive {
         private final Duration limit;
         private Deadline until;
         private Lsn replayed = Lsn.ZERO;
+        private long advancedNanos = time.nanos();
         private boolean givenUp;
 
         private Wait(PostgresInstance instance) {
@@ -114,6 +122,21 @@ public final class PromotionArchive {
         /// How long the agent itself may wait for the archive.
         public Duration limit() {
             return limit;
+        }
+
+        /// Whether a standby that is not yet told to promote may get more WAL from the archive.
+        /// Called repeatedly; false once its replay has stood still for a round of requests.
+        public boolean mayDeliver() throws SQLException, InterruptedException {
+            if (!reads || need == ArchiveNeed.NONE) {
+                return false;
+            }
+            Lsn before = replayed;
+            replayed = replayed();
+            if (!before.equals(replayed)) {
+                advancedNanos = time.nanos();
+            }
+            Duration round = latency.multipliedBy(REQUESTS_PER_ROUND).plus(RETRY);
+            return time.nanos() - advancedNanos < round.toNanos();
         }
 
         /// Called before the server is told to promote.

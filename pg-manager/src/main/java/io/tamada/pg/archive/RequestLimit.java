@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 ///   which it waits for no request. The time allowed then doubles, so that a slow archive still
 ///   delivers the WAL that only it has.
 /// - After that much waiting for copies of complete segments that it has, it reads its own.
+///
+/// A standby that has missed a history file could take segments of an abandoned timeline. So it
+/// gets none until it asks for a history file again.
 final class RequestLimit {
 
     static final Duration FIRST = Duration.ofSeconds(2);
@@ -23,15 +26,28 @@ final class RequestLimit {
     /// A turn ends this long after the standby last asked for another file.
     static final Duration TURN = Duration.ofSeconds(3);
 
+    /// The first limit of a standby without an upstream, for which the archive may be the only
+    /// source of a later timeline.
+    static final Duration FIRST_ALONE = Duration.ofSeconds(10);
+
+    /// A recovery that is kept on one timeline never asks for a history file again.
+    static final Duration HISTORY_AWAITED = Duration.ofSeconds(30);
+
     /// What the standby can do without the answer.
     enum Need {
         /// It has the complete segment.
         HAS_FILE,
 
-        /// It may get further with its own WAL or a stream.
-        HAS_ALTERNATIVE,
+        /// It may get further with a stream.
+        HAS_UPSTREAM,
 
-        /// It gains nothing, or would draw a conclusion that cannot be undone.
+        /// It may get further with its own WAL.
+        HAS_OWN_WAL,
+
+        /// It has no other source.
+        HAS_NOTHING,
+
+        /// It may draw a conclusion that cannot be undone, such as the end of its recovery.
         NEEDS_ANSWER
     }
 
@@ -39,9 +55,9 @@ final class RequestLimit {
     record Request(long process, String file, Need need) {}
 
     private final Set<String> givenUpInTurn = new HashSet<>();
-    private long limitNanos = FIRST.toNanos();
+    private long factor = 1;
     private long turnEndNanos;
-    private String lastGivenUp = "";
+    private boolean missedHistory;
 
     private long waitedForCopiesNanos;
     private String lastCopyGivenUp = "";
@@ -53,15 +69,25 @@ final class RequestLimit {
 
     /// The standby was started, has a new upstream, or streams.
     void reset() {
-        limitNanos = FIRST.toNanos();
+        factor = 1;
         waitedForCopiesNanos = 0;
         lastCopyGivenUp = "";
     }
 
     /// Whether the next request may be given up as soon as it is seen.
     boolean isImpatient(long nowNanos) {
-        return (!givenUpInTurn.isEmpty() && nowNanos - turnEndNanos < 0)
+        return isTurn(nowNanos)
+                || hasMissedHistory(nowNanos)
                 || (hasWaitedForCopies() && nowNanos - seenNanos < FIRST.toNanos());
+    }
+
+    private boolean isTurn(long nowNanos) {
+        return !givenUpInTurn.isEmpty() && nowNanos - turnEndNanos < 0;
+    }
+
+    /// Whether requests must be watched even if the standby has no other source.
+    boolean hasMissedHistory(long nowNanos) {
+        return missedHistory && nowNanos - turnEndNanos < HISTORY_AWAITED.toNanos();
     }
 
     private boolean hasWaitedForCopies() {
@@ -78,11 +104,16 @@ final class RequestLimit {
         }
         running = request;
         seenNanos = nowNanos;
-        if (request.need() == Need.NEEDS_ANSWER) {
-            return false;
-        }
+        boolean history = WalQueue.isHistory(request.file());
         runningIsGivenUp =
-                runningIsGivenUp || givesUpCopy(request) || givesUpForTurn(request, nowNanos);
+                request.need() != Need.NEEDS_ANSWER
+                        && (runningIsGivenUp
+                                || givesUpCopy(request)
+                                || givesUpForTurn(request, nowNanos)
+                                || (!history && hasMissedHistory(nowNanos)));
+        if (history) {
+            missedHistory = runningIsGivenUp;
+        }
         return runningIsGivenUp;
     }
 
@@ -98,23 +129,20 @@ final class RequestLimit {
     }
 
     private boolean givesUpForTurn(Request request, long nowNanos) {
-        // Without a history file, the next segment could be from an abandoned timeline.
-        boolean inTurn =
-                !givenUpInTurn.isEmpty()
-                        && (nowNanos - turnEndNanos < 0
-                                || (WalQueue.isHistory(lastGivenUp)
-                                        && !WalQueue.isHistory(request.file())));
-        if (!inTurn) {
+        if (request.need() == Need.HAS_NOTHING) {
+            return false;
+        }
+        if (!isTurn(nowNanos)) {
             givenUpInTurn.clear();
-            if (nowNanos - sinceNanos < limitNanos) {
+            Duration first = request.need() == Need.HAS_OWN_WAL ? FIRST_ALONE : FIRST;
+            if (nowNanos - sinceNanos < first.toNanos() * factor) {
                 return false;
             }
-            limitNanos *= 2;
+            factor *= 2;
         }
         if (givenUpInTurn.add(request.file())) {
             turnEndNanos = nowNanos + TURN.toNanos();
         }
-        lastGivenUp = request.file();
         return true;
     }
 }

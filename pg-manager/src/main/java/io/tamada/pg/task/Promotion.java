@@ -2,6 +2,7 @@ package io.tamada.pg.task;
 
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
@@ -31,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Promotes a standby to primary on a new timeline.
@@ -38,6 +40,7 @@ public final class Promotion {
 
     private static final String LEASE_LOST = "lost the leader lease: not promoted";
     private static final Duration POLL = Duration.ofMillis(5);
+    private static final Duration REPLAY_POLL = Duration.ofMillis(100);
 
     /// `max_standby_streaming_delay` may be unlimited.
     private static final Duration CONFLICT_WAIT = Duration.ofSeconds(2);
@@ -95,7 +98,7 @@ public final class Promotion {
             ResentSegment.complete(instance.data);
             new HistoryFiles(instance.data)
                     .skip(instance, task.skipped(), Deadline.after(time, wait.limit()));
-            if (target.pinForPromotion(instance, task.skipped()) && !restarted(restart)) {
+            if (!joinOrLeaveOut(instance, task.skipped(), wait, restart)) {
                 return new TaskResult.Failed(
                         "could not restart the standby on its own timeline: not promoted", true);
             }
@@ -120,9 +123,25 @@ public final class Promotion {
         }
     }
 
-    private boolean restarted(Restart restart) throws InterruptedException {
+    /// Lets a standby reach the later timelines of lost primaries through the archive. If it
+    /// cannot, restarts it on its own timeline, on which it would also replay the WAL that they
+    /// abandoned.
+    ///
+    /// @return false if that restart has failed
+    private boolean joinOrLeaveOut(
+            PostgresInstance instance,
+            List<Timeline> later,
+            PromotionArchive.Wait wait,
+            Restart restart)
+            throws SQLException, InterruptedException {
         try {
-            return restart.run().succeeded();
+            while (target.pinForPromotion(instance, later)) {
+                if (!wait.mayDeliver()) {
+                    return restart.run().succeeded();
+                }
+                Thread.sleep(REPLAY_POLL);
+            }
+            return true;
         } finally {
             target.unpin();
         }

@@ -38,47 +38,56 @@ class RequestLimitTest {
     @Test
     void anArchiveThatAnswersInTimeIsAlwaysHeard() {
         for (int round = 0; round < 100; round++) {
-            assertThat(waits(HISTORY, Need.HAS_ALTERNATIVE, 1900)).isEqualTo(1900);
-            assertThat(waits(segment(round), Need.HAS_ALTERNATIVE, 1900)).isEqualTo(1900);
+            assertThat(waits(HISTORY, Need.HAS_UPSTREAM, 1900)).isEqualTo(1900);
+            assertThat(waits(segment(round), Need.HAS_UPSTREAM, 1900)).isEqualTo(1900);
         }
     }
 
     @Test
     void aSilentArchiveDelaysTheStreamOnce() {
-        assertThat(waits(HISTORY, Need.HAS_ALTERNATIVE, SILENT)).isEqualTo(2000);
+        assertThat(waits(HISTORY, Need.HAS_UPSTREAM, SILENT)).isEqualTo(2000);
         for (int number = 0; number < 100; number++) {
             nowMillis += 1000;
-            assertThat(waits(segment(number), Need.HAS_ALTERNATIVE, SILENT)).isZero();
+            assertThat(waits(segment(number), Need.HAS_UPSTREAM, SILENT)).isZero();
         }
     }
 
     @Test
     void aSlowArchiveGetsMoreTimeUntilTheStandbyStreams() {
-        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, 7000)).isEqualTo(2000);
+        assertThat(waits(segment(1), Need.HAS_UPSTREAM, 7000)).isEqualTo(2000);
         endTurn();
-        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, 7000)).isEqualTo(4000);
+        assertThat(waits(segment(1), Need.HAS_UPSTREAM, 7000)).isEqualTo(4000);
         endTurn();
-        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, 7000)).isEqualTo(7000);
-        assertThat(waits(segment(2), Need.HAS_ALTERNATIVE, 7000)).isEqualTo(7000);
+        assertThat(waits(segment(1), Need.HAS_UPSTREAM, 7000)).isEqualTo(7000);
+        assertThat(waits(segment(2), Need.HAS_UPSTREAM, 7000)).isEqualTo(7000);
 
         limit.reset();
-        assertThat(waits(segment(3), Need.HAS_ALTERNATIVE, 7000)).isEqualTo(2000);
+        assertThat(waits(segment(3), Need.HAS_UPSTREAM, 7000)).isEqualTo(2000);
     }
 
     @Test
-    void noSegmentIsAwaitedRightAfterAHistoryFileWasGivenUp() {
-        assertThat(waits(HISTORY, Need.HAS_ALTERNATIVE, 3000)).isEqualTo(2000);
+    void aStandbyThatHasMissedAHistoryFileGetsNoSegmentBeforeItAsksAgain() {
+        assertThat(waits(HISTORY, Need.HAS_OWN_WAL, 15_000)).isEqualTo(10_000);
+        assertThat(waits(segment(1), Need.HAS_OWN_WAL, 15_000)).isZero();
         endTurn();
-        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, 3000)).isZero();
-        endTurn();
+        assertThat(waits(segment(2), Need.HAS_NOTHING, 15_000)).isZero();
 
-        assertThat(waits(HISTORY, Need.HAS_ALTERNATIVE, 3000)).isEqualTo(3000);
-        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, 3000)).isEqualTo(3000);
+        assertThat(waits(HISTORY, Need.HAS_NOTHING, 15_000)).isEqualTo(15_000);
+        assertThat(waits(segment(2), Need.HAS_NOTHING, 15_000)).isEqualTo(15_000);
+    }
+
+    @Test
+    void aStandbyThatNeverAsksForAHistoryFileAgainGetsSegmentsInTheEnd() {
+        assertThat(waits(HISTORY, Need.HAS_UPSTREAM, 3000)).isEqualTo(2000);
+        endTurn();
+        nowMillis += RequestLimit.HISTORY_AWAITED.toMillis();
+
+        assertThat(waits(segment(1), Need.HAS_UPSTREAM, 3000)).isEqualTo(3000);
     }
 
     @Test
     void anAnswerThatIsNeededIsAwaitedEvenInATurn() {
-        assertThat(waits(segment(1), Need.HAS_ALTERNATIVE, SILENT)).isEqualTo(2000);
+        assertThat(waits(segment(1), Need.HAS_UPSTREAM, SILENT)).isEqualTo(2000);
 
         assertThat(waits(segment(2), Need.NEEDS_ANSWER, SILENT)).isEqualTo(SILENT);
     }
@@ -92,6 +101,6 @@ class RequestLimitTest {
 
         assertThat(total).isBetween(2000L, 3000L);
         assertThat(waits(segment(100), Need.HAS_FILE, 800)).isEqualTo(800);
-        assertThat(waits(segment(101), Need.HAS_ALTERNATIVE, 800)).isEqualTo(800);
+        assertThat(waits(segment(101), Need.HAS_UPSTREAM, 800)).isEqualTo(800);
     }
 }
