@@ -334,6 +334,23 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
+    void anAnnouncedShutdownIsReadAlthoughTheToolHasNeverWorked() throws Exception {
+        TestServer one = server("one");
+        one.bootstrap();
+        ControlFile withTool = one.site().control;
+        Path broken = Scripts.write(folder, "controldata", "exit 1");
+        one.section.put("bin_name", Map.of("pg_controldata", broken.toString()));
+        ControlFile announced = one.site().control;
+
+        announced.expectShutdown(TestServer.PATIENCE);
+        one.succeed(FAST);
+
+        ControlData direct = Objects.requireNonNull(announced.read(TestServer.PATIENCE));
+        assertThat(direct.shutdown()).isNotNull();
+        assertThat(direct).isEqualTo(withTool.read(TestServer.PATIENCE));
+    }
+
+    @Test
     void anotherManagerAdoptsWhatRuns() {
         TestServer one = server("one");
         TestServer two = server("two");

@@ -2,6 +2,8 @@ package io.tamada.pg.storage;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Timeline;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.stream.IntStream;
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It trusts no layout. It starts from bytes that `pg_controldata` has explained, and accepts new
 /// ones only if their checksum is valid and nothing has changed but the state and the checkpoint.
+/// Without such bytes it decodes only a complete shutdown, which proves the layout itself.
 final class ControlBytes {
 
     private static final int STATE = 16;
@@ -51,6 +54,28 @@ final class ControlBytes {
             }
         }
         return null;
+    }
+
+    /// Returns the data of a primary that has shut down, without the positions of that shutdown;
+    /// null if the bytes are anything else. A shutdown checkpoint is its own redo location.
+    ///
+    /// The data counts as rewindable, because `pg_rewind` checks that itself.
+    static @Nullable ControlData ofShutdown(ByteBuffer bytes) {
+        ByteBuffer now = bytes.duplicate().order(ByteOrder.nativeOrder());
+        if (!hasChecksum(now)
+                || now.getInt(STATE) != SHUT_DOWN
+                || now.getLong(CHECKPOINT) != now.getLong(timelineAt(now) - Long.BYTES)) {
+            return null;
+        }
+        return new ControlData(
+                new SystemId(Long.toUnsignedString(now.getLong(0))),
+                ControlData.State.SHUT_DOWN,
+                Lsn.of(now.getLong(CHECKPOINT)),
+                Timeline.of(now.getInt(timelineAt(now))),
+                null,
+                null,
+                true,
+                null);
     }
 
     /// Whether the bytes are a control file of any version.
@@ -93,9 +118,13 @@ final class ControlBytes {
     }
 
     /// Before PostgreSQL 11, the location of the previous checkpoint precedes the record.
+    private static int timelineAt(ByteBuffer bytes) {
+        int version = bytes.getInt(Long.BYTES);
+        return version < 1100 ? 56 : 48;
+    }
+
     private boolean isOnSameTimeline(ByteBuffer now) {
-        int version = known.getInt(Long.BYTES);
-        int at = version < 1100 ? 56 : 48;
+        int at = timelineAt(known);
         return known.getInt(at) == control.timeline().value() && now.getInt(at) == known.getInt(at);
     }
 

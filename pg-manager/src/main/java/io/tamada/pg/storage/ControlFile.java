@@ -45,6 +45,7 @@ public final class ControlFile {
     private final CommandRunner runner;
     private volatile @Nullable Read last;
     private volatile @Nullable ControlBytes beforeShutdown;
+    private volatile boolean announced;
     private volatile @Nullable Decoded decoded;
     private final Executor threads = PlatformThreads.pool("pg_controldata");
     private @Nullable Run running;
@@ -89,8 +90,18 @@ public final class ControlFile {
             decoded = new Decoded(bytes, control);
             return control;
         }
-        Read read = readAll(atMost);
-        return read == null ? null : read.control();
+        try {
+            Read read = readAll(atMost);
+            return read == null ? null : read.control();
+        } catch (IOException e) {
+            // Without the end of the WAL, nobody could verify that a successor has all commits.
+            ControlData shut = announced && bytes != null ? ControlBytes.ofShutdown(bytes) : null;
+            long segmentSize = shut == null ? 0 : data.segmentSize();
+            if (shut == null || segmentSize == 0) {
+                throw e;
+            }
+            return withShutdown(shut, segmentSize, atMost);
+        }
     }
 
     /// Returns the content, for a caller that asks again anyway; null if it is unknown, or the file
@@ -115,6 +126,7 @@ public final class ControlFile {
 
     /// Does now what reading the result of a primary's shutdown would otherwise need.
     public void expectShutdown(Duration atMost) throws InterruptedException {
+        announced = true;
         Read read = recent(atMost);
         beforeShutdown = read == null ? null : ControlBytes.ofPrimary(read.bytes(), read.control());
         if (read != null && beforeShutdown != null) {

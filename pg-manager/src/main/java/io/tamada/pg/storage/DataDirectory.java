@@ -29,11 +29,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A PostgreSQL data directory.
 public final class DataDirectory {
+
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
     private static final String UNFINISHED = "backup_manifest.tmp";
 
@@ -258,6 +261,21 @@ public final class DataDirectory {
     public Path walDirectory() {
         Path old = file("pg_xlog");
         return Files.isDirectory(old) ? old : file("pg_wal");
+    }
+
+    /// Returns the size of a WAL segment; 0 if none can be found.
+    public long segmentSize() {
+        try {
+            // A segment that is being restored or has just been removed is shorter.
+            return segments().limit(4).mapToLong(file -> file.toFile().length()).max().orElse(0);
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    public Stream<Path> segments() throws IOException {
+        return names(walDirectory(), SEGMENT.asMatchPredicate()).stream()
+                .map(walDirectory()::resolve);
     }
 
     public boolean hasStandbySignal() {

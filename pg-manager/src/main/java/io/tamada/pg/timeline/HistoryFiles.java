@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryFiles {
 
     private static final String PLACEHOLDER = "1\t0/1\tnumber skipped by Tamada\n";
-
-    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
     private final DataDirectory data;
 
@@ -230,16 +227,10 @@ public final class HistoryFiles {
 
     /// Returns the size of a WAL segment; 0 if none can be found.
     public long segmentSize() {
-        try {
-            // A segment that is being restored or has just been removed is shorter.
-            return segments().limit(4).mapToLong(file -> file.toFile().length()).max().orElse(0);
-        } catch (IOException e) {
-            return 0;
-        }
+        return data.segmentSize();
     }
 
     public Stream<Path> segments() throws IOException {
-        return DataDirectory.names(directory(), SEGMENT.asMatchPredicate()).stream()
-                .map(directory()::resolve);
+        return data.segments();
     }
 }
