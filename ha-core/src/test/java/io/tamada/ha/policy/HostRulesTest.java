@@ -81,6 +81,30 @@ class HostRulesTest {
     }
 
     @Test
+    void that_position_is_also_published_after_the_note_in_the_failsafe_list() {
+        Turn turn =
+                switchingOver()
+                        .config("failsafe_mode", true)
+                        .failsafe("a", "b", "c")
+                        .peer("c", standbyAt(1200))
+                        .hostFault(TOO_LONG)
+                        .turn()
+                        .passes(Rule.NOTE_STOP_IN_FAILSAFE);
+
+        assertThat(turn.coordinated(Rule.RELEASE_HOST_FAULT))
+                .isEqualTo(new CoordinationStep.Release(Lsn.of(1200)));
+    }
+
+    @Test
+    void in_maintenance_mode_the_switchover_is_still_to_be_completed_after_the_release() {
+        Turn turn = switchingOver().paused().hostFault(TOO_LONG).turn();
+
+        assertThat(turn.passes(Rule.RELEASE_HOST_FAULT).memory().steppingDown())
+                .extracting(SteppingDown::why)
+                .isEqualTo(SteppingDown.Why.SWITCHOVER);
+    }
+
+    @Test
     void a_switchover_waits_for_the_end_of_the_wal_even_if_crashes_fail_over_at_once() {
         unreadLeader()
                 .config("primary_start_timeout", 0)

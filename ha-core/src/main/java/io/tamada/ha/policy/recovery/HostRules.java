@@ -80,7 +80,10 @@ public final class HostRules {
             }
             case SuccessionRules.Answer.No(String reason) -> d.because(reason);
         }
-        SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);
+        if (d.memory.steppingDown == null) {
+            // A switchover stays one, so that this member resumes if no other takes over.
+            SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);
+        }
         return SteppingDown.release(d, Rule.RELEASE_HOST_FAULT, sent, fault.problem());
     }
 
