@@ -426,6 +426,18 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void demoteClusterRefusesALeaderWhoseServerIsDown() {
+        bench.key(
+                "members/pg0", "{\"api_url\":\"API\",\"state\":\"stopped\",\"role\":\"primary\"}");
+
+        Bench.Ran ran = bench.run("demote-cluster --host far --force");
+
+        assertThat(ran.err()).contains("pg0 is not running as a primary");
+        assertThat(ran.code()).isEqualTo(1);
+        assertThat(bench.members.requests()).isEmpty();
+    }
+
+    @Test
     void promoteClusterWaitsNoLongerThanItsBound() {
         bench.key(
                 "members/pg0",

@@ -57,7 +57,8 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
 
     /// Returns the current leader.
     ///
-    /// @throws InvalidRequest if there is no leader, or it already has the requested role
+    /// @throws InvalidRequest if there is no leader, it already has the requested role, or it is to
+    ///   be demoted and is not running
     public MemberStatus validate(GroupView view) {
         MemberStatus leader = view.leader();
         if (leader == null) {
@@ -65,6 +66,12 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
         }
         if (hasTargetRole(leader)) {
             throw new InvalidRequest("Cluster is already in the required state");
+        }
+        if (isDemotion() && !(leader.isPrimary() && leader.isRunning())) {
+            // Only a running primary records the handover, without which its last WAL is discarded.
+            throw new InvalidRequest(
+                    leader.name()
+                            + " is not running as a primary, so its last WAL cannot be handed over; try again when it runs");
         }
         return leader;
     }
