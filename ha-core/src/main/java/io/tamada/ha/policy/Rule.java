@@ -152,6 +152,8 @@ public enum Rule {
             "releasing the leader lease: the failsafe list may have changed since the lease was requested"),
     POSITIONS_NOT_FINAL("waiting for the final WAL positions of the other members"),
     WAIT_FOR_LIVE_PEERS("waiting for the WAL position of %s, which may be ahead"),
+    WAIT_FOR_MEMBER_AHEAD(
+            "not promoting yet, because more WAL than maximum_lag_on_failover would be lost: %s"),
     DCS_OUTDATED(
             "not promoting: the DCS is older than the data, and %s may have commits that this member lacks; start them, or accept the data loss with tamadactl failover"),
     TWO_BRANCHES(

@@ -5,6 +5,7 @@ import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.policy.agent.Waits;
 import io.tamada.ha.policy.election.AbandonedWal;
 import java.time.Duration;
 import java.util.Objects;
@@ -38,9 +39,20 @@ class AbandonedWalRulesTest {
                     behindBy(LAG_MAX + 1).config("synchronous_mode", true).sync("b", "a", 0),
                     behindBy(LAG_MAX + 1).config("synchronous_mode", "quorum").sync("b", "ac", 1)
                 }) {
-            a.later(SECOND.multipliedBy(29)).turn().ends(Rule.NOT_THE_HEALTHIEST);
+            a.later(SECOND.multipliedBy(29)).turn().ends(Rule.WAIT_FOR_MEMBER_AHEAD);
             a.later(SECOND).turn().passes(Rule.WIN_RACE);
         }
+    }
+
+    @Test
+    void the_alarm_during_that_wait_does_not_advise_a_failover() {
+        Given a = behindBy(LAG_MAX + 1).turn().after().later(SECOND.multipliedBy(20));
+
+        Problem alarm = Waits.problem(a.observation(), a.turn().last());
+
+        assertThat(Objects.requireNonNull(alarm).text())
+                .contains("b goes first")
+                .doesNotContain("tamadactl failover");
     }
 
     @Test
@@ -62,7 +74,7 @@ class AbandonedWalRulesTest {
     @Test
     void a_longer_ttl_is_the_limit() {
         Given a = behindBy(LAG_MAX + 1).config("ttl", 60).config("retry_timeout", 10);
-        a.later(SECOND.multipliedBy(59)).turn().ends(Rule.NOT_THE_HEALTHIEST);
+        a.later(SECOND.multipliedBy(59)).turn().ends(Rule.WAIT_FOR_MEMBER_AHEAD);
         a.later(SECOND).turn().passes(Rule.WIN_RACE);
     }
 
@@ -71,7 +83,7 @@ class AbandonedWalRulesTest {
         Given a = behindBy(LAG_MAX + 1);
         a.later(Duration.ofMinutes(1)).storeSilent().turn();
         a.storeReturns().turn();
-        a.later(SECOND.multipliedBy(29)).turn().ends(Rule.NOT_THE_HEALTHIEST);
+        a.later(SECOND.multipliedBy(29)).turn().ends(Rule.WAIT_FOR_MEMBER_AHEAD);
     }
 
     @Test

@@ -42,6 +42,7 @@ public final class RoutineWork {
                     Rule.NO_RACE_WHILE_HUNG,
                     Rule.NOT_IN_FAILSAFE,
                     Rule.RACE_AFTER_FAILED_PROMOTE,
+                    Rule.WAIT_FOR_MEMBER_AHEAD,
                     Rule.NOT_THE_HEALTHIEST);
 
     private RoutineWork() {}

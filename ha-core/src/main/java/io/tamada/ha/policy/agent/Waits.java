@@ -120,6 +120,11 @@ public final class Waits {
                     "compare their data; to continue the branch of this member, run: tamadactl failover CLUSTER --candidate "
                             + Values.shellWord(seen.me().name().value()));
         }
+        if (rule == Rule.WAIT_FOR_MEMBER_AHEAD) {
+            return AlarmCode.NO_LEADER.problem(
+                    "the cluster has no leader (" + step.says() + ")",
+                    "check that member's connection to the DCS; the wait ends by itself");
+        }
         if (rule == Rule.NOT_IN_FAILSAFE) {
             return AlarmCode.NO_LEADER.problem(
                     "the cluster has no leader (" + step.says() + ")",

@@ -254,7 +254,9 @@ record LeaderRace(
                 .forEach(peer -> d.because(ballot.standing(peer.name(), d.me())));
         String reason = ballot.against(d.me());
         if (reason != null) {
-            return notBest(reason);
+            return isNotReady(ballot) && ballot.farAhead() != null
+                    ? d.holdFor(SOON, Rule.WAIT_FOR_MEMBER_AHEAD, reason)
+                    : notBest(reason);
         }
         Set<MemberName> unheard = OutdatedDcs.unheard(d, d.storedView(), standby.timeline());
         if (!unheard.isEmpty()) {
@@ -271,11 +273,11 @@ record LeaderRace(
     /// the lease took that long.
     private Ballot ballot(Collection<Peer> peers) {
         Ballot ballot = ballot(peers, hasWaited(d.ttl()) && d.raceLasts(d.ttl()));
-        return hasWaited(d.ttl())
-                        && ballot.result() instanceof Ballot.Blocked blocked
-                        && blocked.veto() == Veto.NOT_READY
-                ? ballot(peers, true)
-                : ballot;
+        return hasWaited(d.ttl()) && isNotReady(ballot) ? ballot(peers, true) : ballot;
+    }
+
+    private static boolean isNotReady(Ballot ballot) {
+        return ballot.result() instanceof Ballot.Blocked b && b.veto() == Veto.NOT_READY;
     }
 
     private boolean hasWaited(Duration time) {
