@@ -105,6 +105,27 @@ class HostRulesTest {
     }
 
     @Test
+    void in_maintenance_mode_the_old_primary_starts_if_nobody_has_taken_over() {
+        given().iLead()
+                .primary(1, 1000)
+                .paused()
+                .switchover("a", "b")
+                .peer("b", standbyAt(1000))
+                .turn()
+                .ends(Rule.HAND_OVER)
+                .after()
+                .nobodyLeads()
+                .down(ControlData.State.IN_PRODUCTION)
+                .later(TOO_LONG)
+                .turn()
+                .ends(Rule.RECOVER_IN_SINGLE_USER_MODE)
+                .after()
+                .down(Given.shutDown())
+                .turn()
+                .ends(Rule.START_STANDBY);
+    }
+
+    @Test
     void a_switchover_waits_for_the_end_of_the_wal_even_if_crashes_fail_over_at_once() {
         unreadLeader()
                 .config("primary_start_timeout", 0)

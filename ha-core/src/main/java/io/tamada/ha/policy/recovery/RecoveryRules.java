@@ -63,7 +63,9 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         if (d.mayRelease(Rule.RELEASE_DOWN_IN_PAUSE)) {
             return d.release(Rule.RELEASE_DOWN_IN_PAUSE, d.published());
         }
-        if (d.permits(Rule.START_STANDBY) && view.leaderName() != null) {
+        // While a request is open, the former leader may be the only member that can take over.
+        if (d.permits(Rule.START_STANDBY)
+                && (view.leaderName() != null || view.failover() != null)) {
             return d.first(this::afterFailedStart, this::following);
         }
         return d.hold(Rule.DOWN_IN_PAUSE);
