@@ -122,6 +122,15 @@ class RestoredStandbyTest extends ServerFixture {
                 new PostgresTask.StartStandby(leader.upstream(), false, TestServer.PATIENCE));
 
         awaitRows(restored, "1,3");
+        // pg_rewind believes the first line of the history.
+        leader.sql("CHECKPOINT");
+        assertThat(ahead.run(new PostgresTask.Rewind(leader.upstream())))
+                .isInstanceOfSatisfying(
+                        TaskResult.Failed.class,
+                        failed -> {
+                            assertThat(failed.problem()).contains("would keep diverged data");
+                            assertThat(failed.retry()).isFalse();
+                        });
     }
 
     @Test

@@ -3,6 +3,10 @@ package io.tamada.pg.rewind;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.pg.timeline.AbandonedWal;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The point at which the WAL of two servers diverges.
@@ -45,6 +49,37 @@ record Fork(Timeline timeline, Lsn at) {
             }
             last = b.end();
         }
+    }
+
+    /// Whether `pg_rewind` would keep changes after the divergence point. It takes the end of the
+    /// last common timeline from the history files, although a later line may leave it earlier: see
+    /// [TimelineHistory#effective].
+    ///
+    /// @param ourHistory with the positions of the file, like `theirHistory`
+    static boolean isMissedByRewind(
+            Timeline ours,
+            TimelineHistory ourHistory,
+            Timeline theirs,
+            TimelineHistory theirHistory) {
+        Map<Timeline, Lsn> shared = AbandonedWal.beginnings(ours, ourHistory);
+        shared.entrySet().retainAll(AbandonedWal.beginnings(theirs, theirHistory).entrySet());
+        int common = 0;
+        for (Stretch next = Stretch.number(1, ourHistory, ours);
+                next != null && shared.containsKey(next.timeline());
+                next = Stretch.number(common + 1, ourHistory, ours)) {
+            common++;
+        }
+        return !Objects.equals(
+                earliestEnd(common, ourHistory, theirHistory),
+                earliestEnd(common, ourHistory.effective(), theirHistory.effective()));
+    }
+
+    private static @Nullable Lsn earliestEnd(int line, TimelineHistory a, TimelineHistory b) {
+        return Stream.of(a.switches(), b.switches())
+                .filter(switches -> line < switches.size())
+                .map(switches -> switches.get(line).at())
+                .reduce((x, y) -> x.isBefore(y) ? x : y)
+                .orElse(null);
     }
 
     /// One timeline in the history.

@@ -136,6 +136,12 @@ public final class Rewind {
         if (unclean != null) {
             return unclean;
         }
+        if (history != null && wouldMissFork(instance, history)) {
+            return new TaskResult.Failed(
+                    "pg_rewind would keep diverged data, because a later timeline in the history"
+                            + " begins before its parent",
+                    false);
+        }
         progress.detail("pg_rewind from " + address.urlForm());
         try (ToolLogin login =
                         ToolLogin.to(
@@ -164,6 +170,17 @@ public final class Rewind {
         } catch (IOException e) {
             return new TaskResult.Failed("could not run pg_rewind: " + e, true);
         }
+    }
+
+    private static boolean wouldMissFork(PostgresInstance instance, SourceHistory source)
+            throws InterruptedException {
+        ControlData control = instance.control.ifKnown(CONTROL_WAIT);
+        TimelineHistory own =
+                control == null ? null : instance.data.history(control.latestTimeline());
+        return control != null
+                && own != null
+                && Fork.isMissedByRewind(
+                        control.latestTimeline(), own, source.timeline(), source.written());
     }
 
     private static Map<Timeline, Lsn> ownTimelines(PostgresInstance instance)

@@ -10,10 +10,10 @@ import java.sql.SQLException;
 ///
 /// @param systemId the system identifier of its cluster
 /// @param timeline its current timeline
-/// @param history the [effective][TimelineHistory#effective] history of that timeline
+/// @param written the history of that timeline, with the positions of its file
 /// @param position its current WAL position
 public record SourceHistory(
-        String systemId, Timeline timeline, TimelineHistory history, Lsn position) {
+        String systemId, Timeline timeline, TimelineHistory written, Lsn position) {
 
     /// The result of `IDENTIFY_SYSTEM`.
     public record Identity(String systemId, Timeline timeline, Lsn position) {
@@ -36,8 +36,13 @@ public record SourceHistory(
                 identity.timeline(),
                 timeline == 1
                         ? TimelineHistory.EMPTY
-                        : DataDirectory.parseHistory(file(session, timeline)).effective(),
+                        : DataDirectory.parseHistory(file(session, timeline)),
                 identity.position());
+    }
+
+    /// Returns the [effective][TimelineHistory#effective] history.
+    public TimelineHistory history() {
+        return written.effective();
     }
 
     /// Returns the content of a history file.
