@@ -12,13 +12,18 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.server.OpenWal;
+import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -172,6 +177,35 @@ class ClosedStandbyTest extends ServerFixture {
                                         && !s.received().isBefore(committed));
         assertThat(seen.timeline()).isEqualTo(Timeline.of(2));
         assertThat(standby.manager.facts().refusesQueries()).isTrue();
+    }
+
+    /// Linux hides the open files of a program that has file capabilities, or cannot be read.
+    @Test
+    void itStreamsAlthoughItsOpenFilesAreHidden() throws IOException {
+        Path installed = UnpackedServer.ofThisMachine().resolve("postgres");
+        Path hidden = Files.createDirectory(folder.resolve("hidden")).resolve("postgres");
+        Files.setPosixFilePermissions(
+                Files.copy(installed, hidden), PosixFilePermissions.fromString("--x------"));
+        Path script =
+                Files.writeString(
+                        folder.resolve("postgres"),
+                        "#!/bin/bash\nexec -a '%s' '%s' \"$@\"\n".formatted(installed, hidden));
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        standby.succeed(FAST);
+        standby.section.put("bin_name", Map.of("postgres", script.toString()));
+        standby.section.put("parameters", parameters(PREPARES));
+        standby.restartAgent();
+
+        var _ =
+                standby.run(
+                        new PostgresTask.StartStandby(
+                                primary.upstream(), false, TestServer.PATIENCE));
+
+        standby.awaitStreaming();
+        assertThat(standby.manager.facts().refusesQueries()).isTrue();
+        OsProcess startup = Objects.requireNonNull(ServerProcesses.listedStartup(standby.site()));
+        assertThat(startup.openFileNames()).isNull();
+        assertThat(OpenWal.ofRecovery(startup)).isNotNull();
     }
 
     @Test

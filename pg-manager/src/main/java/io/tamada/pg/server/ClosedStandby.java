@@ -94,7 +94,7 @@ public final class ClosedStandby {
     }
 
     private @Nullable OsProcess streaming(@Nullable OsProcess receiver) {
-        if (receiver == null || (!receiver.equals(streamed) && OpenWal.segment(receiver) == null)) {
+        if (receiver == null || (!receiver.equals(streamed) && !OpenWal.receives(receiver))) {
             return null;
         }
         streamed = receiver;

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Shows which WAL segment a server process works on, by its open files and the commands it runs.
 ///
-/// The process title names that segment too, but not with `update_process_title = off`.
+/// The process title names that segment too, but not with `update_process_title = off`. It is read
+/// only if Linux hides the open files, as it does for a program with file capabilities.
 public final class OpenWal {
     private static final Pattern SEGMENT = Pattern.compile("(?<![0-9A-F])[0-9A-F]{24}(?![0-9A-F])");
 
@@ -39,27 +40,40 @@ public final class OpenWal {
         return files != null && files.stream().noneMatch(SEGMENT.asMatchPredicate());
     }
 
+    /// Whether a WAL receiver is known to have received WAL.
+    static boolean receives(OsProcess receiver) {
+        return segment(receiver) != null || titleIfHidden(receiver).contains(" streaming ");
+    }
+
+    private static String titleIfHidden(OsProcess process) {
+        return process.openFileNames() == null ? process.title() : "";
+    }
+
     /// Returns the segment that the startup process replays or asks the archive for; null if it
     /// does neither.
     public static @Nullable String ofRecovery(OsProcess startup) {
         Request request = request(startup);
-        return request == null ? segment(startup) : request.segment();
+        String found = request == null ? segment(startup) : request.segment();
+        return found == null ? furthestIn(titleIfHidden(startup)) : found;
     }
 
     /// Returns null unless the startup process is asking the archive for a segment.
     static @Nullable Request request(OsProcess startup) {
         for (OsProcess command : startup.listedChildren()) {
             // With %r, the command also names the earlier segment of the last restartpoint.
-            String segment =
-                    SEGMENT.matcher(command.title())
-                            .results()
-                            .map(MatchResult::group)
-                            .max(BY_POSITION)
-                            .orElse(null);
+            String segment = furthestIn(command.title());
             if (segment != null) {
                 return new Request(command, segment);
             }
         }
         return null;
+    }
+
+    private static @Nullable String furthestIn(String text) {
+        return SEGMENT.matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .max(BY_POSITION)
+                .orElse(null);
     }
 }
