@@ -9,6 +9,7 @@ import io.tamada.ha.port.PostgresTask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,6 +78,24 @@ class PasswordFileTest extends ServerFixture {
 
         assertThat(common).hasContent(foreign);
         reconnect(one);
+    }
+
+    @Test
+    void aReadOnlyHomeNeedsOnlyAWritableCommonFile() throws IOException {
+        Path readOnly = Files.createDirectory(folder.resolve("home"));
+        Files.createFile(
+                readOnly.resolve("pgpass"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        System.setProperty(HOME, readOnly.toString());
+        assertThat(readOnly.toFile().setWritable(false, false)).isTrue();
+        try {
+            TestServer one = server("one");
+            one.bootstrap(byDefault(server("two")));
+
+            reconnect(one);
+        } finally {
+            assertThat(readOnly.toFile().setWritable(true)).isTrue();
+        }
     }
 
     /// Before PostgreSQL 13, a change of `primary_conninfo` needs a restart.

@@ -9,6 +9,7 @@ import io.tamada.pg.Secret;
 import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.LocalAddress;
 import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.ServerAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -54,8 +55,8 @@ public final class ServerSettings {
     /// The password file of the WAL receiver.
     public final Path pgpass;
 
-    /// Patroni's default password file, which all clusters of a user have in common; null if
-    /// `postgresql.pgpass` is set.
+    /// Patroni's default password file, which all clusters of a user have in common; null unless it
+    /// is a copy of [#pgpass].
     public final @Nullable Path commonPgpass;
 
     public final @Nullable Path serverLog;
@@ -123,11 +124,13 @@ public final class ServerSettings {
         String passwords = tree.text("pgpass");
         Path home = Path.of(System.getProperty("user.home", ".")).toAbsolutePath();
         UUID member = UUID.nameUUIDFromBytes(dataDir.toString().getBytes(StandardCharsets.UTF_8));
-        pgpass =
-                passwords == null
-                        ? home.resolve("tamada-" + member + ".pgpass")
-                        : Path.of(passwords).toAbsolutePath();
-        commonPgpass = passwords == null ? home.resolve("pgpass") : null;
+        Path own = home.resolve("tamada-" + member + ".pgpass");
+        Path named =
+                passwords == null ? home.resolve("pgpass") : Path.of(passwords).toAbsolutePath();
+        // In a read-only home, only a file that exists can be written.
+        boolean separate = passwords == null && Pgpass.isWritable(own);
+        pgpass = separate ? own : named;
+        commonPgpass = separate ? named : null;
         String log = tree.text("server_log");
         serverLog = log == null ? null : Path.of(log).toAbsolutePath();
         listen = ServerAddress.parse("postgresql.listen", tree.text("listen", "localhost"));
