@@ -26,7 +26,6 @@ postgresql:
   listen: 0.0.0.0:5432
   connect_address: 10.0.0.1:5432
   data_dir: /var/lib/postgresql/tamada
-  pgpass: /var/lib/tamada/pgpass
   pg_hba:
     - local all all peer
     - host all all 127.0.0.1/32 scram-sha-256      # the agent itself

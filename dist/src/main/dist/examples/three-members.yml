@@ -35,7 +35,6 @@ postgresql:
   connect_address: 10.0.0.1:5432
   data_dir: /var/lib/postgresql/tamada
   # bin_dir: /usr/lib/postgresql/17/bin   # needed if several versions are installed
-  pgpass: /var/lib/tamada/pgpass
   pg_hba:
     - local all all peer
     - host all all 127.0.0.1/32 scram-sha-256      # the agent itself

@@ -51,6 +51,14 @@ class ExampleConfigurationsTest {
         assertThat(read(file).basicAuthentication("restapi")).isPresent();
     }
 
+    /// Two members on one host must not share that file. A pod has only one, and may have no home.
+    @Test
+    void onlyTheOneForPodsNamesAPasswordFile() throws IOException {
+        assertThat(members())
+                .filteredOn(file -> read(file).document().at("postgresql", "pgpass") != null)
+                .containsOnly(FOLDER.resolve("kubernetes.yml"));
+    }
+
     @Test
     void thereIsOneForEachStore() throws IOException {
         assertThat(members().stream().map(file -> read(file).storeSection()))

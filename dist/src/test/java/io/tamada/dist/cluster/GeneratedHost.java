@@ -62,7 +62,8 @@ final class GeneratedHost implements AutoCloseable {
                 Files.writeString(
                         folder.resolve("hosts"),
                         "127.0.0.1 localhost\n127.0.1.1 db1\n127.0.1.2 db2\n");
-        return Map.of("TAMADA_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts);
+        return Map.of(
+                "TAMADA_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts + " -Duser.home=" + folder);
     }
 
     /// Returns the directory with the generated files.
