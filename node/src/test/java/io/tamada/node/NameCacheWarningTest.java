@@ -2,14 +2,24 @@ package io.tamada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.dcs.ReadResult;
+import io.tamada.testkit.Eventually;
+import io.tamada.testkit.ShelfProvider;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 class NameCacheWarningTest {
 
-    private final List<String> logged = new ArrayList<>();
+    private final List<String> logged = new CopyOnWriteArrayList<>();
 
     @Test
     void aTtlThatBecomesTooShortIsReportedOnce() {
@@ -28,5 +38,45 @@ class NameCacheWarningTest {
         new NameCacheWarning(Duration.ofSeconds(1), logged::add).check(Duration.ofSeconds(3));
 
         assertThat(logged).isEmpty();
+    }
+
+    @Test
+    @DisabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "a node refuses to run as root")
+    void anEmbeddedMemberWarnsAboutTheDefaultCache(@TempDir Path directory) throws Exception {
+        Practice practice = new Practice(directory.resolve("node"));
+        Files.writeString(
+                practice.file, practice.yaml + "lease_guard: off\nwatchdog: {mode: off}\n");
+        ReadResult silence = new ReadResult.Unknown("no store");
+        ShelfProvider.STOCK.put(
+                practice.home.toString(), new ShownStore(silence, practice.time, Duration.ZERO));
+        Logger log = Logger.getLogger("io.tamada");
+        Handler recorder = new Recorder();
+        log.addHandler(recorder);
+        try (TamadaNode _ = TamadaNode.fromConfig(practice.file).start()) {
+            Eventually.await(
+                    "the warning",
+                    () ->
+                            logged.stream()
+                                    .anyMatch(line -> line.contains("networkaddress.cache.ttl")));
+        } finally {
+            log.removeHandler(recorder);
+            ShelfProvider.STOCK.remove(practice.home.toString());
+        }
+    }
+
+    private final class Recorder extends Handler {
+        @Override
+        public void publish(LogRecord entry) {
+            logged.add(String.valueOf(entry.getMessage()));
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
     }
 }

@@ -7,6 +7,7 @@ import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.Eventually;
+import io.tamada.testkit.FreePorts;
 import io.tamada.testkit.server.ConsulServer;
 import io.tamada.testkit.server.EtcdServer;
 import io.tamada.testkit.server.ServerProcess;
@@ -21,14 +22,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The DCS has one name with several addresses, of which the first drops all packets, and the JVM
-/// has a web proxy that does not serve it.
+/// The DCS is reached by name. Unless it moves, the name has several addresses, of which the first
+/// drops all packets, and the JVM has a web proxy that does not serve it.
 @Tag("integration")
 @Tag("full")
 class DcsAddressesTest {
@@ -91,6 +93,42 @@ class DcsAddressesTest {
         assertThat(cluster.ctl("list")).contains("Leader");
     }
 
+    /// The JVM is set to keep an address for ever, so no wait can make up for the agent's setting.
+    @Test
+    void aPrimaryKeepsRunningWhenEtcdRestartsAtAnotherAddress() throws Exception {
+        int port = FreePorts.next();
+        ServerProcess before = etcdAt("127.0.0.2", port);
+        Path security =
+                Files.writeString(folder.resolve("security"), "networkaddress.cache.ttl=-1");
+        Cluster cluster =
+                clusters.in(folder)
+                        .members(1)
+                        .dcs(
+                                Dcs.external(
+                                        "etcd3: {host: '%s:%d', use_proxies: true}"
+                                                .formatted(NAME, port)))
+                        .environment(
+                                "JAVA_TOOL_OPTIONS",
+                                "-Djdk.net.hosts.file=%s -Djava.security.properties=%s"
+                                        .formatted(resolve("127.0.0.2"), security))
+                        .start();
+        Member member = cluster.awaitPrimary();
+        String started = member.startTime();
+
+        before.kill();
+        resolve("127.0.0.3");
+        etcdAt("127.0.0.3", port);
+
+        awaitChange(cluster, "5MB");
+        assertThat(member.startTime()).isEqualTo(started);
+    }
+
+    /// Every server of a test has the same data.
+    private ServerProcess etcdAt(String address, int port) throws IOException {
+        String listen = "--listen-client-urls=http://%s:%d".formatted(address, port);
+        return clusters.closing(EtcdServer.single(folder, listen)).start();
+    }
+
     private Cluster start(ServerProcess server, String section) throws Exception {
         // Linux drops the requests for a connection while the backlog is full.
         ServerSocket dark =
@@ -120,9 +158,13 @@ class DcsAddressesTest {
     /// Ends all connections, and waits until a change passes through the DCS.
     private static void reconnect(ServerProcess server, Cluster cluster, String value)
             throws Exception {
-        Member member = cluster.members().getFirst();
         server.kill();
         server.start().serving();
+        awaitChange(cluster, value);
+    }
+
+    private static void awaitChange(Cluster cluster, String value) {
+        Member member = cluster.members().getFirst();
         Eventually.await(
                 "the change",
                 Cluster.TIMEOUT,
