@@ -16,6 +16,7 @@ import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.server.OpenWal;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -182,8 +183,8 @@ class ClosedStandbyTest extends ServerFixture {
     /// Linux hides the open files of a program that has file capabilities, or cannot be read.
     @Test
     void itStreamsAlthoughItsOpenFilesAreHidden() throws IOException {
-        Path installed = UnpackedServer.ofThisMachine().resolve("postgres");
-        Path hidden = Files.createDirectory(folder.resolve("hidden")).resolve("postgres");
+        Path installed = Path.of(standby.site().binaries.path("postgres"));
+        Path hidden = amongLinks(installed, folder.resolve("hidden"));
         Files.setPosixFilePermissions(
                 Files.copy(installed, hidden), PosixFilePermissions.fromString("--x------"));
         Path script =
@@ -206,6 +207,27 @@ class ClosedStandbyTest extends ServerFixture {
         OsProcess startup = Objects.requireNonNull(ServerProcesses.listedStartup(standby.site()));
         assertThat(startup.openFileNames()).isNull();
         assertThat(OpenWal.ofRecovery(startup)).isNotNull();
+    }
+
+    /// Returns a path below `root` from which a program finds its libraries by relative paths.
+    private static Path amongLinks(Path program, Path root) throws IOException {
+        // Debian's layout is usr/lib/postgresql/VERSION/bin/postgres.
+        Path real = program.toRealPath();
+        Path tail = real.subpath(Math.max(0, real.getNameCount() - 6), real.getNameCount());
+        Path original = real.resolve("../".repeat(tail.getNameCount())).normalize();
+        Path mirror = root;
+        for (Path name : tail) {
+            Files.createDirectory(mirror);
+            for (Path entry : DataDirectory.entries(original)) {
+                if (!entry.endsWith(name)
+                        && entry.getFileName().toString().matches("lib.*|.*-linux-gnu")) {
+                    Files.createSymbolicLink(mirror.resolve(entry.getFileName()), entry);
+                }
+            }
+            original = original.resolve(name);
+            mirror = mirror.resolve(name);
+        }
+        return mirror;
     }
 
     @Test
