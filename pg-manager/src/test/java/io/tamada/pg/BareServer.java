@@ -81,12 +81,14 @@ record BareServer(TestServer server) {
         succeed("pg_ctl", "stop", "-w", "-m", "fast");
     }
 
-    /// Promotes the server as soon as it is in recovery.
+    /// Promotes the server as soon as it is in recovery. Rewound data has that state before its
+    /// start, but keeps its backup label until then.
     void promote() {
         TestServer.awaitTrue(
                 "a recovery",
                 () ->
-                        run("pg_controldata") == 0
+                        !new DataDirectory(server.data()).hasBackupLabel()
+                                && run("pg_controldata") == 0
                                 && ServerFixture.lines(output()).stream()
                                         .anyMatch(line -> line.endsWith(" in archive recovery")));
         succeed("pg_ctl", "promote", "-W");
