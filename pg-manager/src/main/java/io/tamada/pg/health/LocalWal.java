@@ -15,9 +15,6 @@ import io.tamada.pg.storage.WalEnd;
 import io.tamada.pg.storage.WalSegment;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,9 +35,6 @@ public final class LocalWal {
               WHERE backend_type = 'startup' AND wait_event IN ('RecoveryApplyDelay', 'RecoveryPause'))\
             """
                     .formatted(ConflictingQueries.EXIST);
-
-    /// The offset of `xlp_pageaddr` in a page header.
-    private static final int PAGE_ADDRESS = 8;
 
     private static final Pattern BACKUP_START =
             Pattern.compile("START WAL LOCATION: (\\p{XDigit}{1,8}/\\p{XDigit}{1,8})");
@@ -75,7 +69,7 @@ public final class LocalWal {
                 WalSegment segment = WalSegment.parse(name, size);
                 if (segment != null
                         && segment.end().isAfter(from)
-                        && hasPage(directory.resolve(name), segment, 0)) {
+                        && segment.hasPageIn(directory, 0)) {
                     written.merge(
                             segment.start(), segment.timeline(), (a, b) -> a.isBefore(b) ? b : a);
                 }
@@ -116,21 +110,11 @@ public final class LocalWal {
     /// Whether a segment is full, or ends with a switch to the next.
     private static boolean isComplete(Path directory, WalSegment segment, int pageSize)
             throws IOException {
-        String name = WalSegment.name(segment.timeline(), segment.start(), segment.size());
-        return hasPage(directory.resolve(name), segment, segment.size() - pageSize)
+        return segment.hasPageIn(directory, segment.size() - pageSize)
                 || segment.end()
                         .equals(
                                 new WalEnd(directory, segment.timeline(), segment.size(), pageSize)
                                         .after(segment.start()));
-    }
-
-    /// A recycled segment already has its future name, but still its old page addresses.
-    private static boolean hasPage(Path file, WalSegment segment, long offset) throws IOException {
-        try (FileChannel in = FileChannel.open(file)) {
-            ByteBuffer address = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
-            return in.read(address, offset + PAGE_ADDRESS) == Long.BYTES
-                    && address.getLong(0) == segment.start().value() + offset;
-        }
     }
 
     public static boolean holdsBack(PostgresInstance instance) {

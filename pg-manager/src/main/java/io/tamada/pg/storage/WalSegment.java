@@ -4,10 +4,9 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
+import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -43,18 +42,22 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
         return new WalSegment(timeline, end(), size);
     }
 
-    /// Whether a directory has this segment with WAL of its own. A recycled file already has its
-    /// future name, but still its old page addresses.
+    /// Whether a directory has this segment with WAL of its own.
     public boolean isBegunIn(Path directory) throws IOException {
-        try (InputStream in =
-                Files.newInputStream(directory.resolve(name(timeline, start, size)))) {
-            ByteBuffer header =
-                    ByteBuffer.wrap(in.readNBytes(PAGE_ADDRESS + Long.BYTES))
-                            .order(ByteOrder.nativeOrder());
-            return header.limit() == PAGE_ADDRESS + Long.BYTES
-                    && header.getLong(PAGE_ADDRESS) == start.value();
+        try {
+            return hasPageIn(directory, 0);
         } catch (NoSuchFileException _) {
             return false;
+        }
+    }
+
+    /// Whether the page at this offset is written in a directory's file of this segment. A recycled
+    /// file already has its future name, but still its old page addresses.
+    public boolean hasPageIn(Path directory, long offset) throws IOException {
+        try (FileChannel in = FileChannel.open(directory.resolve(name(timeline, start, size)))) {
+            ByteBuffer address = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
+            return in.read(address, offset + PAGE_ADDRESS) == Long.BYTES
+                    && address.getLong(0) == start.value() + offset;
         }
     }
 

@@ -86,13 +86,11 @@ public final class AbandonedWal {
         if (segment.timeline().equals(latest)) {
             return segment.size();
         }
-        // After a recovery to an earlier point, a later timeline can fork off before its parent
-        // did.
-        return history.switches().stream()
-                .dropWhile(end -> !end.parent().equals(segment.timeline()))
+        return history.effective().switches().stream()
+                .filter(end -> end.parent().equals(segment.timeline()))
                 .mapToLong(end ->
                         Math.clamp(end.at().value() - segment.start().value(), 0, segment.size()))
-                .min()
+                .findFirst()
                 .orElse(0);
     }
 
