@@ -3,7 +3,7 @@ package io.tamada.dcs.call;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// What came of a request to one server.
+/// The result of a request to one server.
 ///
 /// @param response null if the server gave none
 /// @param problem empty for [Kind#ANSWERED]
