@@ -367,6 +367,22 @@ class RestServerTest {
         assertThat(view()).isEqualTo(before);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{}",
+                "null",
+                "{\"ttl\": null}",
+                "{\"postgresql\": {}}",
+                "{\"pause\": true}"
+            })
+    void putRefusesAnEmptyConfiguration(String body) throws Exception {
+        assertThat(RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}").status())
+                .isEqualTo(200);
+        assertThat(RawHttp.send(address, "PUT", "/config", body).status()).isEqualTo(400);
+        assertThat(RawHttp.get(address, "/config").body()).isEqualTo("{\"ttl\": 40}");
+    }
+
     @Test
     void putReplaces() throws Exception {
         Answer answer =

@@ -8,6 +8,7 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.limits.ConfigLimit;
+import io.tamada.ha.limits.EmptyConfig;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -148,6 +149,11 @@ public final class ConfigEndpoint {
 
     private Response replace(Request request, ClusterView view, ConfigDocument wanted)
             throws InterruptedException {
+        String empty =
+                view.config() == null ? null : EmptyConfig.objection(view.config().value(), wanted);
+        if (empty != null) {
+            return Response.text(400, empty);
+        }
         Response precheck = precheck(request, view, wanted);
         if (precheck != null) {
             return precheck;
