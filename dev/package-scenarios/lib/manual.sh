@@ -9,12 +9,11 @@ block() {
         code && inside && count == wanted' "$root/opt/tamada/docs/$1.md" | grep '' || fail "$1.md has no block ${3:-1} under '$2'"
 }
 
-# run HOST [USER]: runs the commands on standard input. A request that tamadactl reports as failed is a failure.
+# run HOST [USER]: runs the commands on standard input.
 run() {
     local script
     script=$(grep '') || fail "there is no command to run"
-    on "$1" env -u PGPASSWORD nice runuser -u "${2:-root}" -- bash -ec "tamadactl() { [ \"\$1\" != --strict-exit ] || shift; command tamadactl --strict-exit \"\$@\"; }
-        $script" </dev/null >"$work/output$1" 2>&1 || fail "node$1: $script: $(tail -n 30 "$work/output$1")"
+    on "$1" env -u PGPASSWORD nice runuser -u "${2:-root}" -- bash -ec "$script" </dev/null >"$work/output$1" 2>&1 || fail "node$1: $script: $(tail -n 30 "$work/output$1")"
 }
 
 # merge HOST: merges the YAML on standard input into the member's file.

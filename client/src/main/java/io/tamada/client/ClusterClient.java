@@ -261,9 +261,16 @@ public final class ClusterClient implements AutoCloseable {
         return checked(() -> prepare().pause().run());
     }
 
-    /// Enables automatic failover again, and waits until the members have applied the change.
+    /// Enables automatic failover again, and waits until the members have applied the change. It is
+    /// refused if no leader responds, because a primary may be running without its agent;
+    /// [Operations#resume] lets you accept that risk.
     public OperationResult resume() {
-        return checked(() -> prepare().resume(() -> {}).run());
+        Runnable refusal =
+                () -> {
+                    throw new InvalidRequest(
+                            "The cluster stays paused, because no leader responds. Stop any former primary, then use prepare().resume");
+                };
+        return checked(() -> prepare().resume(refusal).run());
     }
 
     /// Returns the dynamic configuration.
@@ -280,14 +287,16 @@ public final class ClusterClient implements AutoCloseable {
 
     /// Replaces the dynamic configuration with the result of the function. The change is refused if
     /// it adds a problem that [#checkConfig] reports, such as a misspelled setting or a value that
-    /// a member's PostgreSQL rejects, or if the configuration was modified concurrently. Other
-    /// unknown keys are stored.
+    /// a member's PostgreSQL rejects, or if the configuration was modified concurrently. So is an
+    /// empty result, and a change that a member does not try because it rejects this client's
+    /// credentials. Other unknown keys are stored.
     public OperationResult editConfig(UnaryOperator<ConfigDocument> change) {
         return checked(() -> new ConfigEdit(access.dcs()).apply(access, change, false));
     }
 
-    /// Like [#editConfig(UnaryOperator)], but refuses only invalid values of the cluster's own
-    /// settings, such as `ttl`. The members still keep out what they cannot run with.
+    /// Like [#editConfig(UnaryOperator)], but refuses only an empty result and invalid values of
+    /// the cluster's own settings, such as `ttl`. The members still keep out what they cannot run
+    /// with.
     public OperationResult forceConfig(UnaryOperator<ConfigDocument> change) {
         return checked(() -> new ConfigEdit(access.dcs()).apply(access, change, true));
     }

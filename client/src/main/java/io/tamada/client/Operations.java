@@ -48,18 +48,23 @@ public final class Operations {
     }
 
     /// Prepares a switchover from the leader of this snapshot. It is refused if the leader has
-    /// changed since.
+    /// changed since. [Operation#start()] does not wait if the request has to go through the DCS.
     public Operation<ClusterSnapshot> switchover(ClusterSnapshot seen, SwitchoverRequest request) {
         LeaderChange change = new LeaderChange(access, seen.fromDcs());
         change.validate(request);
-        return new Operation<>(seen, () -> change.request(request));
+        return new Operation<>(
+                seen,
+                () -> change.request(request),
+                sent -> request.at() == null ? change.await(sent, change.named(request)) : sent);
     }
 
-    /// Prepares a failover to a member of this snapshot.
+    /// Prepares a failover to a member of this snapshot. [Operation#start()] does not wait if the
+    /// request has to go through the DCS.
     public Operation<ClusterSnapshot> failover(ClusterSnapshot seen, String candidate) {
         LeaderChange change = new LeaderChange(access, seen.fromDcs());
         change.requireCandidate("failover", candidate);
-        return new Operation<>(seen, () -> change.failover(candidate));
+        return new Operation<>(
+                seen, () -> change.failover(candidate), sent -> change.await(sent, candidate));
     }
 
     /// Prepares the cancellation of a scheduled switchover.
@@ -92,7 +97,8 @@ public final class Operations {
     }
 
     /// Prepares a change of the dynamic configuration. It is stored whatever the check has found,
-    /// unless the configuration was modified concurrently.
+    /// unless it is empty or the configuration was modified concurrently. The request is invalid if
+    /// a member that is to try it does not accept this client's credentials.
     public Operation<ConfigCheck> editConfig(
             UnaryOperator<ConfigDocument> change, ConfigTrial trial) {
         ConfigEdit edit = new ConfigEdit(access.dcs());
@@ -103,7 +109,7 @@ public final class Operations {
                 switch (trial) {
                     case NONE -> review.here();
                     case IF_NEEDED -> review.whereNeeded();
-                    case ALWAYS -> review.everywhere();
+                    case ALWAYS -> review.admittedEverywhere();
                 };
         return new Operation<>(check, () -> edit.write(stored, after));
     }

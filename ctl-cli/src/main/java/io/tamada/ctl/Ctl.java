@@ -28,6 +28,9 @@ public final class Ctl implements AutoCloseable {
     /// For progress lines without a timestamp.
     public static final Supplier<String> NO_PREFIX = () -> "";
 
+    public static final String NO_CLUSTER =
+            "No cluster name given; pass it as an argument, or set 'scope' in the configuration";
+
     /// The key of the DCS URL in old `patronictl` configuration files.
     private static final String OLD_STORE_URL = "dcs_api";
 
@@ -39,7 +42,6 @@ public final class Ctl implements AutoCloseable {
     private final List<ClusterClient> opened = new ArrayList<>();
     private @Nullable ConfigDocument settings;
     private @Nullable DcsProviders providers;
-    private boolean undelivered;
 
     Ctl(HostEnvironment host, GlobalOptions options) {
         this.host = host;
@@ -61,6 +63,19 @@ public final class Ctl implements AutoCloseable {
     /// Whether standard output, the prompts and the exit code must be those of `patronictl`.
     public boolean asPatronictl() {
         return host.asPatronictl();
+    }
+
+    /// Whether the exit code is 0 only if the command has had its effect. Scripts written for
+    /// `patronictl` expect 0 whenever a request could be made.
+    public boolean exitsStrictly() {
+        return !asPatronictl() || options.strictExit;
+    }
+
+    /// Ends a command that will have no effect, except where `patronictl` calls that a success.
+    public void failIfStrict(String message) {
+        if (exitsStrictly()) {
+            throw new CtlError(message);
+        }
     }
 
     /// Whether anybody sees a [#remark].
@@ -127,8 +142,7 @@ public final class Ctl implements AutoCloseable {
     public String clusterName(@Nullable String name) {
         String found = name == null ? scope() : name;
         if (found == null) {
-            throw new CtlError(
-                    "No cluster name given; pass it as an argument, or set 'scope' in the configuration");
+            throw new CtlError(NO_CLUSTER);
         }
         return found;
     }
@@ -153,17 +167,9 @@ public final class Ctl implements AutoCloseable {
 
     /// `patronictl` ends with an error at the first command that gets no response.
     private void unanswered(OperationResult result) {
-        if (asPatronictl() && !options.strictExit) {
+        if (!exitsStrictly()) {
             throw new CtlError(result.message());
         }
-        if (result.outcome() == Outcome.REFUSED) {
-            undelivered();
-        }
-    }
-
-    /// Notes that a request has provably not arrived, which no exit code calls a success.
-    public void undelivered() {
-        undelivered = true;
     }
 
     private ClusterClient owned(ClusterClient cluster) {
@@ -268,12 +274,10 @@ public final class Ctl implements AutoCloseable {
     }
 
     public int exitCode(Outcome outcome) {
-        // Scripts written for Patroni expect 0 whenever a request could be made.
-        int lenient = undelivered ? 1 : 0;
         return switch (outcome) {
             case DONE, ACCEPTED -> 0;
-            case REFUSED -> options.strictExit ? 3 : lenient;
-            case UNKNOWN -> options.strictExit ? 4 : lenient;
+            case REFUSED -> exitsStrictly() ? 3 : 0;
+            case UNKNOWN -> exitsStrictly() ? 4 : 0;
         };
     }
 

@@ -43,8 +43,8 @@ public final class CtlMain implements Runnable {
 
     CtlMain() {}
 
-    /// Runs one command and exits with 0 on success, 1 on an error, or 2 on invalid usage.
-    /// `--strict-exit` adds the codes 3 and 4.
+    /// Runs one command and exits with 0 on success, 1 on an error, 2 on invalid usage, 3 if the
+    /// request was rejected, or 4 if its result is unknown.
     public static void main(String[] args) {
         ProcessName.adopt();
         NameCache.shorten();

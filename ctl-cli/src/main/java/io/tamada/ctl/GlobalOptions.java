@@ -27,7 +27,6 @@ public final class GlobalOptions {
 
     @Option(
             names = "--strict-exit",
-            description =
-                    "Exit with 3 if a member or the DCS rejects the request, and with 4 if the result is unknown. By default both exit with 0, like patronictl.")
-    public boolean strictExit;
+            description = "Use the exit codes of tamadactl also when started as patronictl.")
+    boolean strictExit;
 }

@@ -123,15 +123,13 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void withoutALeaderResumeAsksFirstButOnlyOnATerminal() {
+    void withoutALeaderResumeAsksFirst() {
         bench.key("config", "{\"pause\":true}").key("leader", "");
         bench.members.answer("PATCH /config", 200, "{}");
         assertThat(bench.run("resume").err()).contains("the cluster has no leader");
-        assertThat(bench.members.requests()).hasSize(1);
-
         bench.onTerminal();
         assertThat(bench.run("resume", "").code()).isEqualTo(1);
-        assertThat(bench.members.requests()).hasSize(1);
+        assertThat(bench.members.requests()).isEmpty();
         assertThat(bench.run("resume", "y").out()).contains("[y/N]", "resumed");
         assertThat(bench.run("resume --force").out()).doesNotContain("[y/N]").contains("resumed");
     }
@@ -227,7 +225,7 @@ class ClusterCommandsTest {
     void editConfigChangesNothingWithoutConsent() {
         String before = bench.valueOf("config");
         Bench.Ran ran = bench.run("edit-config -s loop_wait=5", "");
-        assertThat(ran.code()).isZero();
+        assertThat(ran.code()).isEqualTo(1);
         assertThat(bench.run("edit-config -s loop_wait=10").out()).isEqualTo("Not changed\n");
         assertThat(bench.run("edit-config -q -s loop_wait=10").out()).isEmpty();
         assertThat(bench.valueOf("config")).isEqualTo(before);
@@ -248,8 +246,8 @@ class ClusterCommandsTest {
 
     @Test
     void editConfigFromStandardInputNeedsForce() {
-        assertThat(bench.run("edit-config --apply -", "ttl: 20", "retry_timeout: null").out())
-                .endsWith("Use --force option to apply changes\n");
+        assertThat(bench.run("edit-config --apply -", "ttl: 20", "retry_timeout: null").err())
+                .endsWith("requires --force\n");
         assertThat(
                         bench.run("edit-config --apply - --force", "ttl: 40", "retry_timeout: null")
                                 .out())

@@ -201,12 +201,13 @@ class ListCommandTest {
     }
 
     @Test
-    void withoutAnyClusterThereIsAWarning() {
+    void withoutAnyClusterOnlyPatronictlSucceeds() {
         bench.environment.remove("PATRONI_SCOPE");
-        Bench.Ran ran = bench.run("list");
+        assertThat(bench.run("list").code()).isEqualTo(1);
+        Bench.Ran ran = bench.asPatronictl().run("list");
         assertThat(ran.code()).isZero();
         assertThat(ran.out()).isEmpty();
-        assertThat(ran.err()).startsWith("Warning: no cluster name given");
+        assertThat(ran.err()).startsWith("Warning: No cluster name given");
     }
 
     @Test

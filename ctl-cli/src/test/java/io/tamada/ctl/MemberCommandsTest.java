@@ -217,7 +217,7 @@ class MemberCommandsTest {
         assertThat(ran.out())
                 .endsWith(
                         "Failed: restart for member pg1, status code=503, (postgres is still starting)\n");
-        assertThat(ran.code()).isZero();
+        assertThat(ran.code()).isEqualTo(3);
         bench.members.answer("POST /restart", 409, "Another restart is already scheduled");
         assertThat(bench.run("--strict-exit restart batman pg1 --force"))
                 .satisfies(
@@ -249,8 +249,8 @@ class MemberCommandsTest {
     }
 
     @Test
-    void anUnknownNameAmongKnownOnesIsWarnedOf() {
-        Bench.Ran ran = bench.run("reload batman pg1 typo --force");
+    void patronictlWarnsOfAnUnknownNameAmongKnownOnes() {
+        Bench.Ran ran = bench.asPatronictl().run("reload batman pg1 typo --force");
         assertThat(ran.err())
                 .isEqualTo(
                         "Warning: skipped because they are not members of cluster batman: typo\n");
@@ -268,7 +268,7 @@ class MemberCommandsTest {
 
     @Test
     void reinitWithForceAndWithoutNamesDoesNothing() {
-        assertThat(bench.run("reinit batman --force").code()).isZero();
+        assertThat(bench.run("reinit batman --force").code()).isEqualTo(1);
         assertThat(bench.members.requests()).isEmpty();
     }
 

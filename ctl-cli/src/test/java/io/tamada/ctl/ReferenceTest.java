@@ -57,11 +57,13 @@ class ReferenceTest {
 
             | Code | Meaning |
             |---|---|
-            | 0 | Success. Without `--strict-exit`, also the cases of codes 3 and 4, as in `patronictl`. |
-            | 1 | An error, a request that has not arrived, or a declined confirmation. |
+            | 0 | Success. For `reload`, a scheduled request, and `reinit` without `--wait`: the member has accepted it. |
+            | 1 | An error, or a confirmation that was declined or got no answer. |
             | 2 | Invalid usage. |
-            | 3 | With `--strict-exit`: a member or the DCS rejected the request, or it has not arrived. |
-            | 4 | With `--strict-exit`: the result is unknown. |
+            | 3 | A member or the DCS rejected the request, or it has not arrived. |
+            | 4 | The result is unknown. |
+
+            Started as `patronictl`, it exits with 0 in most cases of codes 3 and 4, unless you give `--strict-exit`.
 
             ## Output
 

@@ -65,7 +65,7 @@ class ScriptedUseTest {
 
         Bench.Ran own = bench.run(command);
         assertThat(own.out()).contains("Failed: ", "connection refused");
-        assertThat(own.code()).isEqualTo(1);
+        assertThat(own.code()).isEqualTo(3);
         assertThat(bench.run("--strict-exit " + command).code()).isEqualTo(3);
 
         Bench.Ran patronis = bench.asPatronictl().run(command);
@@ -75,10 +75,10 @@ class ScriptedUseTest {
     }
 
     @Test
-    void aRequestThatAMemberHasRejectedIsNone() {
+    void aRequestThatAMemberHasRejectedIsAnErrorOnlyInTamadactl() {
         bench.members.answer("POST /reload", 403, "Access is denied");
 
-        assertThat(bench.run("reload batman --force").code()).isZero();
+        assertThat(bench.run("reload batman --force").code()).isEqualTo(3);
         assertThat(bench.asPatronictl().run("reload batman --force").code()).isZero();
     }
 
@@ -86,7 +86,7 @@ class ScriptedUseTest {
     void aStatementThatWasNotSentIsAnErrorOnlyInTamadactl() {
         List<String> query = List.of("query", "-m", "pg9", "--delimiter", ";", "-c", "SELECT 1");
 
-        assertThat(bench.run(query).code()).isEqualTo(1);
+        assertThat(bench.run(query).code()).isEqualTo(3);
         assertThat(bench.asPatronictl().run(query))
                 .isEqualTo(
                         new Bench.Ran(

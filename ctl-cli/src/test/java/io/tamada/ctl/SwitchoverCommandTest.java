@@ -191,12 +191,12 @@ class SwitchoverCommandTest {
     }
 
     @Test
-    void aRefusalExitsWith0UnlessStrict() {
+    void aRefusalExitsWith3() {
         bench.members.answer("POST /switchover", 412, "no good candidates have been found");
         Bench.Ran ran = bench.run("switchover --force");
         assertThat(ran.out())
                 .endsWith("Switchover failed, details: 412, no good candidates have been found\n");
-        assertThat(ran.code()).isZero();
+        assertThat(ran.code()).isEqualTo(3);
         assertThat(bench.run("--strict-exit switchover --force").code()).isEqualTo(3);
     }
 

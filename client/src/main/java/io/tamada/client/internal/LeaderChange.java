@@ -2,6 +2,7 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
 import io.tamada.client.ClientException.InvalidRequest;
+import io.tamada.client.ClientException.Unavailable;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.SwitchoverCheck;
@@ -13,6 +14,7 @@ import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.limits.SwitchoverWait;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -201,6 +203,52 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                 access.api()
                         .call(asked, "POST", "failover", Map.of("candidate", candidate), timeout());
         return result("failover", asked, reply, new FailoverRequest.Failover(name));
+    }
+
+    /// Returns the member that a request names; null if it leaves the choice to the cluster.
+    public @Nullable String named(SwitchoverRequest request) {
+        return site(request) == null ? request.candidate() : null;
+    }
+
+    /// Follows an immediate request to its end. One in the DCS has not been looked at yet, and a
+    /// member reports success also if the leader is another than the candidate.
+    public OperationResult await(OperationResult sent, @Nullable String candidate) {
+        try {
+            return sent.isSuccess() ? ending(sent, candidate) : sent;
+        } catch (Unavailable e) {
+            return sent.outcome() == Outcome.DONE
+                    ? sent
+                    : new OperationResult(Outcome.UNKNOWN, sent.message() + "\n" + Errors.text(e));
+        }
+    }
+
+    private OperationResult ending(OperationResult sent, @Nullable String candidate) {
+        boolean inDcs = sent.outcome() == Outcome.ACCEPTED;
+        Duration timeout = timeout().plus(view.settings().timings().ttl());
+        if (inDcs
+                && !access.await(
+                        "Waiting for the new leader",
+                        timeout,
+                        Duration.ofSeconds(1),
+                        this::hasEnded)) {
+            return new OperationResult(
+                    Outcome.UNKNOWN,
+                    sent.message()
+                            + "\nThe request is still in the DCS, or the cluster has no leader");
+        }
+        MemberName leader = access.dcs().read().leaderName();
+        boolean missed =
+                leader != null
+                        && !leader.value().equals(candidate)
+                        && (leader.equals(view.leaderName()) ? inDcs : candidate != null);
+        return missed
+                ? new OperationResult(Outcome.REFUSED, sent.message() + "\nThe leader is " + leader)
+                : new OperationResult(Outcome.DONE, sent.message());
+    }
+
+    private boolean hasEnded() {
+        GroupView now = access.dcs().read();
+        return now.view().failover() == null && now.leaderName() != null;
     }
 
     private Duration timeout() {

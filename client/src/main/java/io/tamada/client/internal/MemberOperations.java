@@ -116,7 +116,14 @@ public record MemberOperations(ClusterAccess access) {
             }
             OperationResult one = restart(member, request);
             access.progress().step(one.message());
-            worst = Results.worse(worst, one);
+            if (one.outcome() == Outcome.REFUSED && isUpToDate(member, request)) {
+                access.progress()
+                        .warning(
+                                member.name()
+                                        + " needs no restart, because its PostgreSQL is not older than that version");
+            } else {
+                worst = Results.worse(worst, one);
+            }
             if (member.isRestartPending()) {
                 tries.add(one.isSuccess());
             }
@@ -152,6 +159,13 @@ public record MemberOperations(ClusterAccess access) {
             worst = Results.worse(worst, one);
         }
         return worst;
+    }
+
+    /// A member refuses a restart whose condition it does not meet, which is no failure.
+    private boolean isUpToDate(MemberStatus member, RestartCall request) {
+        return request.body().get("postgres_version") instanceof String version
+                && access.facts(member).report().serverVersion()
+                        >= MemberFacts.versionNumber(version);
     }
 
     private boolean mayBeDown(MemberStatus member, Outcome restart) {

@@ -17,6 +17,8 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
 
     private static final Duration PATCH_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofSeconds(1);
+    private static final String LEADER_UNREACHABLE =
+            "the leader's agent does not respond, so another member may be promoted";
 
     /// @throws InvalidRequest if the cluster is already in that mode
     public void validate(GroupView view) {
@@ -30,6 +32,9 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         if (!on && before.leaderName() == null) {
             warnOfSplitBrain(
                     "the cluster has no leader, so a member will be promoted now", confirmation);
+        }
+        if (!on && before.leaderName() != null && before.leader() == null) {
+            warnOfSplitBrain(LEADER_UNREACHABLE, confirmation);
         }
         Map<String, @Nullable Object> patch =
                 Collections.singletonMap("pause", on ? Boolean.TRUE : null);
@@ -56,9 +61,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                                                 .formatted(member.name(), problem));
             }
             if (!on && before.view().leader().isHeldBy(member.name())) {
-                warnOfSplitBrain(
-                        "the leader's agent does not respond, so another member may be promoted",
-                        confirmation);
+                warnOfSplitBrain(LEADER_UNREACHABLE, confirmation);
             }
         }
         throw new InvalidRequest("Can not find accessible cluster member");

@@ -17,6 +17,7 @@ import io.tamada.ctl.output.ConfigText;
 import io.tamada.ctl.output.YamlText;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ctl.terminal.Pager;
+import io.tamada.ha.limits.EmptyConfig;
 import io.tamada.ha.model.ConfigDocument;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -143,10 +144,12 @@ final class EditConfigCommand extends CtlCommand {
         result.findings().stream().filter(found -> !found.isOk()).forEach(this::warn);
         ctl.remark(ConfigText.restarts(result));
         if (!force && (STDIN.equals(apply) || STDIN.equals(replace))) {
+            ctl.failIfStrict("Nothing was changed: a change from standard input requires --force");
             console().line("Use --force option to apply changes");
             return Outcome.DONE;
         }
         if (!force && !ctl.dialogue().confirm("Apply these changes?")) {
+            ctl.failIfStrict("Aborted edit-config");
             return Outcome.DONE;
         }
         OperationResult written = edit.run();
@@ -181,7 +184,7 @@ final class EditConfigCommand extends CtlCommand {
         } else if (edits || check) {
             after = withOptions(before);
         } else {
-            after = new ConfigEditor(ctl).edit(target.scope(), before);
+            after = replacing(before, new ConfigEditor(ctl).edit(target.scope(), before));
         }
         changed = !after.equals(before);
         if (!quiet) {
@@ -196,7 +199,9 @@ final class EditConfigCommand extends CtlCommand {
         ConfigDocument patch = file(apply);
         // Patching an empty document drops the null values.
         ConfigDocument result =
-                replacement == null ? before : ConfigDocument.EMPTY.patched(replacement);
+                replacement == null
+                        ? before
+                        : ConfigDocument.EMPTY.patched(replacing(before, replacement));
         if (patch != null) {
             result = result.patched(patch);
         }
@@ -213,6 +218,15 @@ final class EditConfigCommand extends CtlCommand {
                             YamlText.parse(assignment.substring(equals + 1), assignment));
         }
         return result;
+    }
+
+    /// Refuses an empty replacement before further options add to it.
+    private static ConfigDocument replacing(ConfigDocument before, ConfigDocument replacement) {
+        String empty = EmptyConfig.objection(before, replacement);
+        if (empty != null) {
+            throw new CtlError(empty);
+        }
+        return replacement;
     }
 
     /// Only the operator's own edit is shown with its secrets.

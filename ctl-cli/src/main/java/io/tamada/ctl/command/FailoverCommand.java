@@ -79,6 +79,6 @@ final class FailoverCommand extends CtlCommand {
                         .formatted(
                                 transfer.cluster().scope(),
                                 current == null ? "" : ", demoting current leader " + current));
-        return transfer.report(failover.run());
+        return transfer.run(failover);
     }
 }

@@ -98,9 +98,8 @@ final class ListCommand extends CtlCommand {
         String scope = ctl.scope();
         List<String> names = clusters.isEmpty() && scope != null ? List.of(scope) : clusters;
         if (names.isEmpty()) {
-            ctl.console()
-                    .printError(
-                            "Warning: no cluster name given; pass it as an argument, or set 'scope' in the configuration");
+            ctl.failIfStrict(Ctl.NO_CLUSTER);
+            ctl.console().printError("Warning: " + Ctl.NO_CLUSTER);
         }
         if (timestamp) {
             ctl.console().line(ctl.nowInSeconds());

@@ -54,8 +54,7 @@ public record MemberChoice(
         return later -> members.stream().anyMatch(m -> m.name().equals(later.name()));
     }
 
-    /// The candidates with these names. Other names cause a warning, or an error with
-    /// `--strict-exit`.
+    /// The candidates with these names. Other names cause an error, or a warning as `patronictl`.
     ///
     /// @param roleShown the role for the error message
     List<MemberStatus> named(List<String> names, String roleShown) {
@@ -75,9 +74,7 @@ public record MemberChoice(
                                             : "members with the role " + role.text(),
                                     cluster.scope(),
                                     String.join(", ", unknown));
-            if (ctl.options().strictExit) {
-                throw new CtlError(message);
-            }
+            ctl.failIfStrict(message);
             ctl.console().printError("Warning: skipped because they are " + message);
         }
         return found;

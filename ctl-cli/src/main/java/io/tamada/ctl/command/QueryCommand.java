@@ -112,6 +112,10 @@ final class QueryCommand extends CtlCommand {
         if (file == null && command == null) {
             throw new CtlError("You need to specify either --command or --file");
         }
+        if (!List.of("pretty", "tsv", "json", "yaml", "yml").contains(format)) {
+            ctl.failIfStrict(
+                    "Unknown format '%s'; use pretty, tsv, json or yaml".formatted(format));
+        }
         String sql = command != null ? command : text(String.valueOf(file));
         String secret = password ? ctl.dialogue().askHidden("Password") : null;
         ClusterClient target = ctl.open(cluster, group);
@@ -141,9 +145,12 @@ final class QueryCommand extends CtlCommand {
                 console().print(rendered(table(rows)));
                 yield Outcome.DONE;
             }
-            case SqlClient.Result.Failed(String code) -> failed("ERROR, SQLSTATE: " + code);
-            case SqlClient.Result.NotSent(String problem) -> notSent("ERROR, SQLSTATE: " + problem);
-            case SqlClient.Result.NoConnection _ -> notSent(noConnection());
+            case SqlClient.Result.Failed(String code) ->
+                    // A statement whose connection was lost may have been committed.
+                    failed("ERROR, SQLSTATE: " + code)
+                            .worse(code.startsWith("08") ? Outcome.UNKNOWN : Outcome.REFUSED);
+            case SqlClient.Result.NotSent(String problem) -> failed("ERROR, SQLSTATE: " + problem);
+            case SqlClient.Result.NoConnection _ -> failed(noConnection());
         };
     }
 
@@ -162,14 +169,6 @@ final class QueryCommand extends CtlCommand {
             case PRIMARY -> false;
             case STANDBY_LEADER, REPLICA, STANDBY -> true;
         };
-    }
-
-    /// `patronictl` exits with 0 then.
-    private Outcome notSent(String text) {
-        if (!ctl.asPatronictl()) {
-            ctl.undelivered();
-        }
-        return failed(text);
     }
 
     /// `patronictl` prints a row without column names, of which JSON and YAML keep nothing.

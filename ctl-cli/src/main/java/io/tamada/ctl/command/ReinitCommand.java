@@ -67,6 +67,8 @@ final class ReinitCommand extends CtlCommand {
         MemberChoice choice = MemberChoice.among(ctl, target, RoleFilter.REPLICA, members);
         List<MemberStatus> chosen = chosen(choice);
         if (chosen.isEmpty()) {
+            ctl.failIfStrict(
+                    "No member was reinitialized: --force requires the names of the members");
             return Outcome.DONE;
         }
         MemberChoice.confirm(

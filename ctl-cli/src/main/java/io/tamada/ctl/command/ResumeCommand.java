@@ -3,8 +3,6 @@ package io.tamada.ctl.command;
 import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.CtlError;
-import io.tamada.ctl.terminal.Dialogue;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,11 +42,7 @@ final class ResumeCommand extends CtlCommand {
 
     /// Scripts written for `patronictl` expect no question.
     private void confirm() {
-        if (console().isTerminal()
-                && !ctl.asPatronictl()
-                && !force
-                && !new Dialogue(console()).confirm("Resume, and risk two primaries?")) {
-            throw new CtlError.Aborted();
-        }
+        MemberChoice.confirm(
+                ctl, force || ctl.asPatronictl(), "resume", "Resume, and risk two primaries?");
     }
 }

@@ -2,6 +2,7 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
@@ -60,7 +61,8 @@ record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapsh
     }
 
     /// The first line of a message is that of `patronictl`, and the others explain it.
-    Outcome report(OperationResult result) {
+    Outcome run(Operation<?> change) {
+        OperationResult result = ctl.exitsStrictly() ? change.run() : change.start();
         String[] message = result.message().split("\n", 2);
         String title = action.substring(0, 1).toUpperCase(Locale.ROOT) + action.substring(1);
         String start =

@@ -33,6 +33,9 @@ final class ShowConfigCommand extends CtlCommand {
         var config = ctl.openGroup(cluster, group).snapshot().view().config();
         if (config != null) {
             console().line(YamlText.of(config.value().root()));
+        } else {
+            ctl.failIfStrict(
+                    "The config key does not exist in the cluster " + ctl.clusterName(cluster));
         }
         return Outcome.DONE;
     }

@@ -128,7 +128,7 @@ final class SwitchoverCommand extends CtlCommand {
                         ? "Are you sure you want to switchover cluster %s, demoting current leader %s?"
                                 .formatted(name, current)
                         : Prompt.SWITCHOVER_LATER.text(ctl, name, Timestamps.iso(at), current));
-        return transfer.report(switchover.run());
+        return transfer.run(switchover);
     }
 
     private Outcome show(MemberName leader, SwitchoverCheck check) {

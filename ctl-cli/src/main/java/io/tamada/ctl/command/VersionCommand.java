@@ -8,6 +8,7 @@ import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,6 +35,8 @@ final class VersionCommand extends CtlCommand {
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
 
+    private Outcome outcome = Outcome.DONE;
+
     VersionCommand(Ctl ctl) {
         super(ctl);
     }
@@ -57,14 +60,20 @@ final class VersionCommand extends CtlCommand {
         console().line("");
         ClusterClient target = ctl.open(cluster, group);
 
+        List<String> unknown = new ArrayList<>(members);
         for (ClusterSnapshot view : target.snapshots()) {
             for (MemberStatus member : view.members()) {
                 if (members.isEmpty() || members.contains(member.name().value())) {
                     console().line(member.name() + ": " + versions(target, member));
+                    unknown.removeIf(member.name().value()::equals);
                 }
             }
         }
-        return Outcome.DONE;
+        if (!unknown.isEmpty()) {
+            ctl.failIfStrict(
+                    "not members of cluster %s: %s".formatted(cluster, String.join(", ", unknown)));
+        }
+        return outcome;
     }
 
     private String versions(ClusterClient target, MemberStatus member) {
@@ -78,6 +87,7 @@ final class VersionCommand extends CtlCommand {
         } catch (ClientException.InvalidConfiguration | ClientException.Interrupted e) {
             throw e;
         } catch (ClientException e) {
+            outcome = Outcome.REFUSED;
             return "failed to get version: " + Errors.text(e);
         }
     }

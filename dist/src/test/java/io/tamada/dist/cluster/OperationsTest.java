@@ -162,7 +162,7 @@ class OperationsTest {
     private void agentsAreReplacedWhilePostgresGoesOn() throws Exception {
         List<String> before = cluster.startTimes();
         Procedure upgrade = new Procedure("upgrades.md", "Upgrade the agent");
-        upgrade.run("tamadactl --strict-exit pause demo --wait", node(1));
+        upgrade.run("tamadactl pause demo --wait", node(1));
         upgrade.passOver("apt install ./tamada_NEWER_amd64.deb");
         upgrade.run("systemctl restart tamada", node(1), node(2), node(3));
         for (Member member : cluster.members()) {
@@ -171,7 +171,7 @@ class OperationsTest {
                     PATIENCE,
                     () -> member.rest().status("/readiness") == 200);
         }
-        upgrade.run("tamadactl --strict-exit resume demo --wait", node(1));
+        upgrade.run("tamadactl resume demo --wait", node(1));
         upgrade.ends();
         cluster.awaitHealthy();
         assertThat(cluster.startTimes()).isEqualTo(before);

@@ -470,9 +470,10 @@ class PoolerTest {
         String started = old.startTime();
         try (Connection client = beside(old).connect();
                 Connection slow = longTransaction(beside(next))) {
-            assertThat(cluster.ctl("switchover", "--force"))
+            assertThat(cluster.control("", "switchover", "--force").both())
                     .contains("Switchover failed", "pgbouncer.pause_timeout");
-            assertThat(cluster.ctl("restart", "demo", old.name(), "--force")).contains("Failed");
+            assertThat(cluster.control("", "restart", "demo", old.name(), "--force").out())
+                    .contains("Failed");
             assertThat(port(client)).isEqualTo(old.postgresPort());
             assertThat(old.startTime()).isEqualTo(started);
             slow.commit();

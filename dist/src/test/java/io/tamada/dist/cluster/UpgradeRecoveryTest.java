@@ -96,7 +96,7 @@ class UpgradeRecoveryTest {
         cluster.ctl("pause", "--wait");
         leader.stop();
         assertThat(today("--rollback").err()).contains("paused");
-        cluster.ctl("resume");
+        cluster.ctl("resume", "--force");
         awaitAdvice("--rollback --assume-stopped");
         assertThat(today("--rollback").err()).contains("may run without their agents");
         assertThat(standby.postmaster()).isEmpty();

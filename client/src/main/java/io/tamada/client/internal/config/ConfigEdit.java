@@ -10,6 +10,7 @@ import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.limits.ConfigLimit;
+import io.tamada.ha.limits.EmptyConfig;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Versioned;
@@ -71,6 +72,10 @@ public record ConfigEdit(ClusterDcs dcs) {
             throw new InvalidRequest(tooLarge + "; nothing was changed");
         }
 
+        String empty = EmptyConfig.objection(stored.value(), after);
+        if (empty != null) {
+            throw new InvalidRequest(empty);
+        }
         String untimely = UpgradeCommands.pauseObjection(dcs.read().view(), stored.value(), after);
         if (untimely != null) {
             throw new InvalidRequest(untimely);

@@ -1,5 +1,6 @@
 package io.tamada.client.internal.config;
 
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.ConfigCheck;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.ClusterAccess;
@@ -9,6 +10,7 @@ import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.RollingPlan;
 import io.tamada.configuration.ConfigDifference;
 import io.tamada.configuration.DynamicReview;
+import io.tamada.ha.limits.EmptyConfig;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
@@ -29,6 +31,8 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
     /// The subject of a finding that is the same on all members.
     private static final String DOCUMENT = "configuration";
 
+    private static final String CREDENTIALS =
+            "check ctl.authentication, the certificates in ctl, and restapi.allowlist";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private record Finding(Verdict.Level level, String text) {}
@@ -39,17 +43,38 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
     }
 
     /// Asks the members only if the change concerns PostgreSQL.
+    ///
+    /// @throws InvalidRequest if a member does not admit this client
     public ConfigCheck whereNeeded() {
         return change.before().section("postgresql").equals(change.after().section("postgresql"))
                 ? here()
-                : everywhere();
+                : admittedEverywhere();
     }
 
+    /// @throws InvalidRequest if a member does not admit this client
+    public ConfigCheck admittedEverywhere() {
+        List<String> denials = new ArrayList<>();
+        ConfigCheck check = everywhere(denials);
+        if (!denials.isEmpty()) {
+            throw new InvalidRequest(
+                    "Nothing was changed, because the configuration could not be tried (%s); %s"
+                            .formatted(String.join("; ", denials), CREDENTIALS));
+        }
+        return check;
+    }
+
+    /// Reports a member that does not admit this client as a problem.
     public ConfigCheck everywhere() {
+        return everywhere(new ArrayList<>());
+    }
+
+    /// @param denials receives the members that do not admit this client, with their responses
+    private ConfigCheck everywhere(List<String> denials) {
         GroupView view = access.dcs().read();
         Map<Finding, List<MemberStatus>> found = new LinkedHashMap<>();
         Map<String, PendingRestart> restarts = new HashMap<>();
-        MemberReplies.of(
+        Map<MemberStatus, RestReply> replies =
+                MemberReplies.of(
                         view.members(),
                         m ->
                                 access.api()
@@ -58,26 +83,33 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
                                                 "POST",
                                                 "config-check",
                                                 change.after().root(),
-                                                TIMEOUT))
-                .forEach((member, reply) -> {
-                    List<Finding> findings;
-                    if (MemberReplies.json(reply) instanceof Map<?, ?> answer
-                            && answer.containsKey("rejected")) {
-                        findings = findings(answer);
-                        PendingRestart restart = MemberFacts.pendingRestart(answer.get("restart"));
-                        if (restart.isPending()) {
-                            restarts.put(member.name().value(), restart);
-                        }
-                    } else {
-                        findings =
-                                List.of(
-                                        new Finding(
-                                                Verdict.Level.WARNING,
-                                                "not checked: " + whyNot(member, reply)));
-                    }
-                    findings.forEach(
-                            f -> found.computeIfAbsent(f, _ -> new ArrayList<>()).add(member));
-                });
+                                                TIMEOUT));
+        replies.forEach((member, reply) -> {
+            List<Finding> findings;
+            if (MemberReplies.json(reply) instanceof Map<?, ?> answer
+                    && answer.containsKey("rejected")) {
+                findings = findings(answer);
+                PendingRestart restart = MemberFacts.pendingRestart(answer.get("restart"));
+                if (restart.isPending()) {
+                    restarts.put(member.name().value(), restart);
+                }
+            } else if (DeniedTrial.by(member, replies)) {
+                denials.add(member.name() + ": " + reply.details());
+                findings =
+                        List.of(
+                                new Finding(
+                                        Verdict.Level.PROBLEM,
+                                        "not checked: %s; %s"
+                                                .formatted(reply.details(), CREDENTIALS)));
+            } else {
+                findings =
+                        List.of(
+                                new Finding(
+                                        Verdict.Level.WARNING,
+                                        "not checked: " + whyNot(member, reply)));
+            }
+            findings.forEach(f -> found.computeIfAbsent(f, _ -> new ArrayList<>()).add(member));
+        });
         List<Verdict> verdicts = ownFindings();
         found.forEach((f, members) ->
                 verdicts.add(new Verdict(f.level(), ClusterAccess.names(members), f.text(), "")));
@@ -94,6 +126,10 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
                 DynamicReview.ofChange(
                         change.isEmpty() ? ConfigDocument.EMPTY : change.before(), change.after());
         List<Verdict> verdicts = new ArrayList<>();
+        String empty = EmptyConfig.objection(change.before(), change.after());
+        if (empty != null) {
+            verdicts.add(Verdict.problem(DOCUMENT, empty, ""));
+        }
         review.problems().forEach(text -> verdicts.add(Verdict.problem(DOCUMENT, text, "")));
         review.notes().forEach(text -> verdicts.add(Verdict.warning(DOCUMENT, text, "")));
         return verdicts;

@@ -53,7 +53,7 @@ public final class Operator {
             throws IOException, InterruptedException {
         List<String> words =
                 Stream.concat(
-                                Stream.of("--strict-exit", verb, Cluster.SCOPE),
+                                Stream.of(verb, Cluster.SCOPE),
                                 Stream.of(arguments).map(String::valueOf))
                         .toList();
         round.say("tamadactl " + String.join(" ", words));
@@ -101,7 +101,7 @@ public final class Operator {
         Eventually.await(
                 "the pause has ended",
                 () ->
-                        run("resume", "--wait")
+                        run("resume", "--wait", "--force")
                                 || !cluster.ctl("show-config").contains("pause: true"));
     }
 

@@ -1,0 +1,105 @@
+package io.tamada.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.client.ClusterClient;
+import io.tamada.client.Outcome;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `tamadactl` exits with 0 only if the command has had its effect.
+class ExitCodeTest {
+    @TempDir private Path home;
+    private Bench bench;
+
+    @BeforeEach
+    void begin() {
+        bench = new Bench(home).pair();
+    }
+
+    @AfterEach
+    void end() {
+        bench.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "pause, 3",
+        "reload batman --force, 3",
+        "restart batman pg1 --force, 3",
+        "switchover --force, 3",
+        "version batman, 3",
+        "version batman pg9, 1",
+        "reinit batman --force, 1",
+        "query -m pg9 -c 1, 3",
+        "query -m pg9 -c 1 --format csv, 1",
+        "show-config robin, 1"
+    })
+    void aCommandWithoutEffectFailsExceptAsPatronictl(String command, int code) {
+        bench.members.answer("GET /patroni", 500, "");
+        assertThat(bench.run(command).code()).isEqualTo(code);
+        assertThat(bench.asPatronictl().run(command).code()).isZero();
+        assertThat(bench.run("--strict-exit " + command).code()).isEqualTo(code);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"edit-config -s ttl=40, n", "edit-config --apply -, ttl: 40"})
+    void anUnconfirmedEditFails(String command, String input) {
+        assertThat(bench.run(command, input).code()).isEqualTo(1);
+        assertThat(bench.asPatronictl().run(command, input).code()).isZero();
+        assertThat(bench.valueOf("config")).doesNotContain("40");
+    }
+
+    @Test
+    void aSwitchoverToAnotherMemberThanTheCandidateFails() {
+        bench.members
+                .answer("POST /switchover", 200, "Switched over")
+                .effect("POST /switchover", () -> bench.key("leader", "pg2"));
+        assertThat(bench.run("switchover --force --candidate pg1").code()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pg1, 0", "pg0, 3"})
+    void aRequestThroughTheDcsEndsWithItsResult(String leader, int code) {
+        bench.members.close();
+        bench.whileWaiting(5, () -> bench.key("leader", leader).key("failover", ""));
+        assertThat(bench.run("failover --force --candidate pg1").code()).isEqualTo(code);
+    }
+
+    @Test
+    void aRequestThatNobodyTakesFromTheDcsHasAnUnknownResult() {
+        bench.members.close();
+        assertThat(bench.run("switchover --force").code()).isEqualTo(4);
+    }
+
+    /// The leader `pg9` has no member key, so it cannot be asked.
+    @ParameterizedTest
+    @ValueSource(strings = {"", "pg9"})
+    void aResumeWithoutALeaderNeedsConsentAlsoWithoutATerminal(String leader) {
+        bench.key("config", "{\"pause\":true}").key("leader", leader);
+        bench.members.answer("PATCH /config", 200, "{}");
+        assertThat(bench.run("resume").code()).isEqualTo(1);
+        try (ClusterClient client = bench.client()) {
+            assertThat(client.resume().outcome()).isEqualTo(Outcome.REFUSED);
+        }
+        assertThat(bench.members.commands()).isEmpty();
+
+        assertThat(bench.run("resume", "y").code()).isZero();
+        assertThat(bench.run("resume --force").code()).isZero();
+        assertThat(bench.members.commands()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15.18, 0", "15.19, 3"})
+    void aMemberThatHasTheVersionNeedsNoRestart(String version, int code) {
+        bench.reporting();
+        assertThat(bench.run("restart batman pg1 --force --pg-version " + version).code())
+                .isEqualTo(code);
+    }
+}

@@ -1,0 +1,129 @@
+package io.tamada.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.client.ClusterClient;
+import io.tamada.client.Outcome;
+import io.tamada.ha.model.ConfigDocument;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Changes of the dynamic configuration that must not be stored.
+class RefusedEditTest {
+    @TempDir private Path home;
+    private Bench bench;
+
+    @BeforeEach
+    void begin() {
+        bench = new Bench(home).pair();
+    }
+
+    @AfterEach
+    void end() {
+        bench.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "# nothing",
+                "{}",
+                "null",
+                "---",
+                "ttl:",
+                "postgresql: {parameters: {}}"
+            })
+    void anEmptyReplacementIsRefused(String text) throws IOException {
+        String stored = bench.valueOf("config");
+        Path file = Files.writeString(home.resolve("new.yml"), text);
+        bench.environment.put("EDITOR", "cp " + file);
+
+        assertThat(bench.run("edit-config --force --replace -", text).code()).isEqualTo(1);
+        assertThat(bench.run("edit-config --force -s ttl=40 --replace " + file).code())
+                .isEqualTo(1);
+        assertThat(bench.run("edit-config --force").code()).isEqualTo(1);
+        assertThat(bench.asPatronictl().run("edit-config --force --replace " + file).code())
+                .isEqualTo(1);
+        assertThat(bench.valueOf("config")).isEqualTo(stored);
+    }
+
+    @Test
+    void aProgramCannotEmptyTheConfiguration() {
+        try (ClusterClient client = bench.client()) {
+            assertThat(client.checkConfig(_ -> ConfigDocument.EMPTY).isAcceptable()).isFalse();
+            assertThat(client.editConfig(_ -> ConfigDocument.EMPTY).isSuccess()).isFalse();
+            assertThat(client.forceConfig(_ -> ConfigDocument.EMPTY).isSuccess()).isFalse();
+        }
+        assertThat(bench.valueOf("config")).contains("max_connections");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"401", "403", "429"})
+    void aChangeIsRefusedIfAMemberDeniesItsTrial(int status) {
+        bench.members.answer("POST /config-check", status, "denied");
+        member(bench.members.url());
+        assertRefused();
+    }
+
+    /// With TLS 1.3, a client sees no more than this of a server that rejects its certificate.
+    @Test
+    void aChangeIsRefusedIfMembersCloseTheTlsConnection() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            Thread.ofPlatform().start(() -> closeConnections(server));
+            member("https://127.0.0.1:" + server.getLocalPort() + "/patroni");
+            assertRefused();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    void theConfigurationCanBeRepairedWhileNoMemberRuns(String scheme) {
+        member(bench.members.url().replace("http", scheme));
+        bench.members.close();
+        assertThat(bench.run("edit-config -p work_mem=8MB", "y").code()).isZero();
+        assertThat(bench.valueOf("config")).contains("8MB");
+    }
+
+    private static void closeConnections(ServerSocket server) {
+        try {
+            while (true) {
+                server.accept().close();
+            }
+        } catch (IOException closed) {
+            // The test has ended.
+        }
+    }
+
+    private void member(String url) {
+        bench.key(
+                "members/pg0",
+                "{\"api_url\":\"%s\",\"state\":\"running\",\"software\":\"tamada 1.0\"}"
+                        .formatted(url));
+    }
+
+    private void assertRefused() {
+        Map<String, String> change = Map.of("postgresql.parameters.work_mem", "8MB");
+        try (ClusterClient client = bench.client()) {
+            assertThat(client.checkConfig(now -> now).isAcceptable()).isFalse();
+            assertThat(client.editConfig(change).outcome()).isEqualTo(Outcome.REFUSED);
+        }
+        Bench.Ran ran = bench.run("edit-config -p work_mem=8MB", "y");
+        assertThat(ran.err()).contains("pg0", "ctl.authentication");
+        assertThat(ran.code()).isEqualTo(1);
+        assertThat(bench.valueOf("config")).doesNotContain("8MB");
+
+        assertThat(bench.run("edit-config -p work_mem=8MB --force").code()).isZero();
+    }
+}
