@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// of some members. It returns pgjdbc connections to the primary, waits for a new primary during a
 /// failover, and aborts the connections to the former one.
 ///
-/// A call that may have committed when its connection was lost fails with SQLSTATE `08007`. Nothing
-/// is ever repeated.
+/// A call that may have committed when its connection was lost fails with SQLSTATE `08007`. So does
+/// a commit whose wait for a synchronous standby was cancelled. Nothing is ever repeated.
 public final class TamadaDriver implements Driver {
 
     static {

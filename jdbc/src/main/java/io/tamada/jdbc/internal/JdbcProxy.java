@@ -14,17 +14,25 @@ import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
+import org.postgresql.copy.CopyIn;
+import org.postgresql.copy.CopyManager;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.jdbc.PgStatement;
 
 /// Wraps a connection, or an object that belongs to one, to report what a lost connection means for
 /// the transaction. pgjdbc reports the same I/O error whether or not a commit was in flight.
+///
+/// The outcome of a commit is also unknown after one of the [CancelledWaits].
 final class JdbcProxy implements InvocationHandler {
 
     private static final String CONNECTION_FAILURE = "08006";
@@ -36,6 +44,8 @@ final class JdbcProxy implements InvocationHandler {
     private static final Pattern COMMITS =
             Pattern.compile("(?im)\\bcommit\\b|\\bprepare\\s+transaction\\b|(^|;|\\*/)\\s*end\\b");
 
+    private static final Pattern QUERY = Pattern.compile("(?i)\\s*select\\b");
+
     private static final List<Class<?>> INTERFACES =
             List.of(
                     Connection.class,
@@ -45,6 +55,7 @@ final class JdbcProxy implements InvocationHandler {
                     CallableStatement.class,
                     PGStatement.class,
                     ResultSet.class,
+                    CopyIn.class,
                     DatabaseMetaData.class);
 
     private static final ClassValue<Class<?>[]> IMPLEMENTED =
@@ -65,6 +76,9 @@ final class JdbcProxy implements InvocationHandler {
 
     /// The SQL of a prepared statement, or that in a batch which may commit.
     private String sql;
+
+    /// Whether the application has asked to cancel the current call of this statement.
+    private volatile boolean cancelled;
 
     private JdbcProxy(
             Session session,
@@ -120,30 +134,104 @@ final class JdbcProxy implements InvocationHandler {
                     sql = text;
                 }
             }
+            case "getCopyAPI" -> {
+                return copyManager();
+            }
+            case "cancel" -> cancelled = true;
+            case "cancelQuery" -> session.cancelRequested(true);
             default -> {}
         }
-        boolean writes = isWrite(name, first);
-        if (writes && session.successor() != null) {
-            throw aborted(null);
+        if (isWrite(name, first)) {
+            return wrap(write(method, args, first), method, first);
         }
-        boolean sent = writes && session.isOnPrimary() && !session.isClosed();
-        boolean autoCommit = sent && isAutoCommit();
         try {
             return wrap(method.invoke(target, args), method, first);
         } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof SQLException failure && isLoss(failure)) {
-                throw sent && (autoCommit || isCommit(first))
-                        ? unknown(failure)
-                        : session.successor() == null ? failure : aborted(failure);
-            }
-            throw e.getCause() == null ? e : e.getCause();
+            throw reported(e, false);
         }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Only a warning of this call is relevant.
+    private @Nullable Object write(
+            Method method, @Nullable Object @Nullable [] args, @Nullable Object first)
+            throws Throwable {
+        if (session.successor() != null) {
+            throw aborted(null);
+        }
+        boolean sent = session.isOnPrimary() && !session.isClosed();
+        boolean autoCommit = sent && isAutoCommit();
+        String text = first instanceof String given ? given : sql;
+        Object warned = target instanceof CopyIn ? session.connection() : target;
+        SQLWarning earlier = CancelledWaits.latestWarning(warned);
+        cancelled = false;
+        session.cancelRequested(false);
+        long begun = System.nanoTime();
+
+        Object result = null;
+        InvocationTargetException failure = null;
+        try {
+            result = method.invoke(target, args);
+        } catch (InvocationTargetException e) {
+            failure = e;
+        }
+
+        // A batch or a procedure can fail after a commit. A function can hide the warning, so a
+        // cancel request that has caused no error is suspect too. A query may just have been
+        // faster.
+        SQLWarning warning = CancelledWaits.latestWarning(warned);
+        boolean suspect =
+                (warning != null && warning != earlier)
+                        || (failure == null
+                                && wasCancelled(begun)
+                                && sent
+                                && (autoCommit || isCommit(text))
+                                && !QUERY.matcher(text).lookingAt());
+        if (suspect && CancelledWaits.mayNeedStandby(session.connection())) {
+            throw unconfirmed(method, failure == null ? warning : failure.getCause());
+        }
+        if (failure != null) {
+            throw reported(failure, sent && (autoCommit || isCommit(text)));
+        }
+        if (CancelledWaits.mayHideWarnings(text)) {
+            CancelledWaits.revealWarnings(session.connection());
+        }
+        return result;
+    }
+
+    /// `CopyManager` is a class, whose other `copyIn` methods call this one.
+    private CopyManager copyManager() throws SQLException {
+        return new CopyManager(session.connection().unwrap(BaseConnection.class)) {
+            @Override
+            public CopyIn copyIn(String command) throws SQLException {
+                return (CopyIn)
+                        new JdbcProxy(session, retired, super.copyIn(command), JdbcProxy.this, "")
+                                .proxy;
+            }
+        };
+    }
+
+    private boolean wasCancelled(long begunNanos) throws SQLException {
+        long timeout = target instanceof PgStatement statement ? statement.getQueryTimeoutMs() : 0;
+        return cancelled
+                || session.isCancelRequested()
+                || (timeout > 0
+                        && System.nanoTime() - begunNanos
+                                >= TimeUnit.MILLISECONDS.toNanos(timeout));
+    }
+
+    private Throwable reported(InvocationTargetException e, boolean mayHaveCommitted) {
+        if (e.getCause() instanceof SQLException failure && isLoss(failure)) {
+            return mayHaveCommitted
+                    ? unknown(failure)
+                    : session.successor() == null ? failure : aborted(failure);
+        }
+        return e.getCause() == null ? e : e.getCause();
     }
 
     /// Whether the call sends something that can end in a commit.
     private static boolean isWrite(String method, @Nullable Object first) {
         return switch (method) {
-            case "commit", "insertRow", "updateRow", "deleteRow" -> true;
+            case "commit", "endCopy", "insertRow", "updateRow", "deleteRow" -> true;
             case "setAutoCommit" -> Boolean.TRUE.equals(first);
             default -> method.startsWith("execute");
         };
@@ -158,8 +246,8 @@ final class JdbcProxy implements InvocationHandler {
     }
 
     /// Whether a write commits although auto-commit is off. All writes of a connection do.
-    private boolean isCommit(@Nullable Object first) {
-        return parent == null || COMMITS.matcher(first instanceof String text ? text : sql).find();
+    private boolean isCommit(String text) {
+        return parent == null || COMMITS.matcher(text).find();
     }
 
     /// `setClientInfo` can throw only its own type of exception.
@@ -191,6 +279,18 @@ final class JdbcProxy implements InvocationHandler {
         return cause instanceof BatchUpdateException batch
                 ? new BatchUpdateException(
                         message, OUTCOME_UNKNOWN, 0, batch.getLargeUpdateCounts(), cause)
+                : new SQLNonTransientConnectionException(message, OUTCOME_UNKNOWN, cause);
+    }
+
+    private SQLException unconfirmed(Method method, @Nullable Throwable cause) {
+        String message =
+                "The call was cancelled before a synchronous standby was known to have its commit"
+                        + " on "
+                        + session.server().address()
+                        + ". A failover can lose the transaction, so its outcome is unknown; check"
+                        + " it before you repeat the transaction";
+        return method.getName().endsWith("Batch")
+                ? new BatchUpdateException(message, OUTCOME_UNKNOWN, 0, new long[0], cause)
                 : new SQLNonTransientConnectionException(message, OUTCOME_UNKNOWN, cause);
     }
 

@@ -15,6 +15,7 @@ final class Session {
     private final Sockets sockets;
     private final Login login;
     private volatile boolean onPrimary;
+    private volatile boolean cancelRequested;
     private volatile @Nullable String successor;
 
     Session(Connection connection, Sockets sockets, Login login) {
@@ -43,6 +44,15 @@ final class Session {
     /// Records that the server is the primary. Sessions survive the promotion of a standby.
     void promoted() {
         onPrimary = true;
+    }
+
+    /// Whether the application has asked the connection to cancel the current call.
+    boolean isCancelRequested() {
+        return cancelRequested;
+    }
+
+    void cancelRequested(boolean value) {
+        cancelRequested = value;
     }
 
     /// The member whose promotion aborted this session; null if it was not aborted.
