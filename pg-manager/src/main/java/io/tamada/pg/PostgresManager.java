@@ -14,6 +14,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
@@ -75,6 +76,7 @@ import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.slot.LogicalSlotCopy;
 import io.tamada.pg.slot.ReplicationSlots;
 import io.tamada.pg.slot.SlotProof;
+import io.tamada.pg.slot.SlotRecordFile;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -149,6 +151,7 @@ public final class PostgresManager implements PostgresControl {
     private final ReplicationSource source;
     private final SynchronousNames synchronousNames;
     private final ReplicationSlots slots;
+    private final SlotRecordFile slotRecord = new SlotRecordFile();
     private final SlotProof slotProof;
     private final DivergenceCheck divergence;
     private final LocalLineage lineage = new LocalLineage();
@@ -445,6 +448,7 @@ public final class PostgresManager implements PostgresControl {
         walShortage = WalSpace.shortage(now, asked, redo);
         replay.update(asked, look.hasRecoveryConflict() || readBack.delaysReplay(), time.nanos());
         isPrimary = seen instanceof LocalPostgres.Primary;
+        slotRecord.update(now.data, asked);
         idleSlots.update(
                 seen,
                 this::owner,
@@ -462,17 +466,18 @@ public final class PostgresManager implements PostgresControl {
         return seen;
     }
 
-    /// Without `use_slots` every slot is the operator's. A physical slot that no member or setting
+    /// Without `use_slots` every slot is the operator's. A managed slot that no member or setting
     /// needs is dropped, except in a pause.
     private IdleSlots.Owner owner(String name, SlotFacts slot) {
         ClusterSettings cluster = memory.ordered.cluster();
         if (!cluster.useSlots()
+                || SlotNames.isTransient(name)
                 || cluster.permanentSlots().containsKey(name)
                 || cluster.ignoreSlots().stream()
                         .anyMatch(ignored -> ignored.matches(name, slot))) {
             return IdleSlots.Owner.USER;
         }
-        if (slot.logical()) {
+        if (slot.logical() || !slotRecord.current().managed().contains(name)) {
             return IdleSlots.Owner.UNKNOWN;
         }
         return cluster.paused() ? IdleSlots.Owner.USER : IdleSlots.Owner.AGENT;
@@ -532,6 +537,7 @@ public final class PostgresManager implements PostgresControl {
                 .copied(copied)
                 .redo(redo)
                 .walShortage(walShortage)
+                .slotRecord(slotRecord.current())
                 .refusesQueries(refusesQueries)
                 .restores(instance.settings.bootstrap.custom() != null)
                 .lastUpstream(lastUpstream.current())
@@ -657,6 +663,7 @@ public final class PostgresManager implements PostgresControl {
                 if (reloaded.getAndSet(false)) {
                     scripts.repeatFailed(instance.settings);
                 }
+                slotRecord.configured(cluster);
                 yield configuration.configure(instance, cluster, by);
             }
             case PostgresOrder.Follow(Upstream upstream, boolean leading) -> {
@@ -679,7 +686,8 @@ public final class PostgresManager implements PostgresControl {
                         plan.wanted().values().stream()
                                 .anyMatch(w -> w.definition() instanceof SlotDefinition.Logical);
                 configuration.needFeedback(now, logical && now.data.hasStandbySignal());
-                yield slots.sync(now, plan, by);
+                slotRecord.planned(plan);
+                yield slots.sync(now, plan, slotRecord.probed(), by);
             }
             case PostgresOrder.ProveSlots proof -> {
                 configuration.needFeedback(now, true);

@@ -117,15 +117,15 @@ class ExistingServerTest {
         assertThat(List.of(primary.startTime(), standby.startTime())).isEqualTo(started);
         assertThat(newcomer.query("SHOW work_mem")).isEqualTo("5MB");
         Eventually.await(
-                "slots that nobody needs any more are gone",
+                "the slot that was made by hand is kept and named",
                 PATIENCE,
                 () -> {
                     assertThat(
                                     primary.query(
                                             "SELECT string_agg(slot_name, ' ' ORDER BY slot_name)"
                                                     + " FROM pg_replication_slots"))
-                            .isEqualTo("pg2 pg3");
-                    return true;
+                            .isEqualTo("by_hand pg2 pg3");
+                    return primary.rest().get("/patroni").body().contains("slots [by_hand]");
                 });
 
         cluster.switchOver(primary, newcomer);

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param database the database of a logical slot
 /// @param plugin the output plugin of a logical slot
 /// @param xmin whether the slot holds back vacuum
-/// @param failover whether PostgreSQL (17 and later) synchronizes the slot to standbys; on a
-///   standby, only if its `sync_replication_slots` is on
+/// @param failover whether PostgreSQL (17 and later) synchronizes the slot to standbys, as far as
+///   this server's `sync_replication_slots` shows
 /// @param synced whether the slot is a copy synchronized by PostgreSQL (17 and later)
 /// @param lost whether the WAL that the slot needs has been removed
 /// @param unproven whether the slot is a standby's copy of a logical slot whose source may have

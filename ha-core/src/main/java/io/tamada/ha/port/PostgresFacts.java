@@ -29,6 +29,7 @@ public final class PostgresFacts {
     private final @Nullable Upstream lastUpstream;
     private final @Nullable Lsn redo;
     private final @Nullable WalShortage walShortage;
+    private final @Nullable SlotRecord slotRecord;
     private final boolean refusesQueries;
     private final boolean restores;
 
@@ -46,6 +47,7 @@ public final class PostgresFacts {
         lastUpstream = b.lastUpstream;
         redo = b.redo;
         walShortage = b.walShortage;
+        slotRecord = b.slotRecord;
         refusesQueries = b.refusesQueries;
         restores = b.restores;
     }
@@ -76,6 +78,7 @@ public final class PostgresFacts {
                 .lastUpstream(lastUpstream)
                 .redo(redo)
                 .walShortage(walShortage)
+                .slotRecord(slotRecord)
                 .refusesQueries(refusesQueries)
                 .restores(restores)
                 .build();
@@ -152,6 +155,12 @@ public final class PostgresFacts {
         return walShortage;
     }
 
+    /// Returns what is remembered about the replication slots; null if the control keeps no record.
+    /// Every slot that is not in `ignore_slots` is then taken to be managed.
+    public @Nullable SlotRecord slotRecord() {
+        return slotRecord;
+    }
+
     /// Whether the standby has consistent data, but accepts no connections yet. It confirms commits
     /// and can be promoted, but its slots and senders are unknown.
     public boolean refusesQueries() {
@@ -179,6 +188,7 @@ public final class PostgresFacts {
                 lastUpstream,
                 redo,
                 walShortage,
+                slotRecord,
                 refusesQueries,
                 restores);
     }
@@ -213,6 +223,7 @@ public final class PostgresFacts {
         private @Nullable Upstream lastUpstream;
         private @Nullable Lsn redo;
         private @Nullable WalShortage walShortage;
+        private @Nullable SlotRecord slotRecord;
         private boolean refusesQueries;
         private boolean restores;
 
@@ -280,6 +291,11 @@ public final class PostgresFacts {
 
         public Builder walShortage(@Nullable WalShortage value) {
             walShortage = value;
+            return this;
+        }
+
+        public Builder slotRecord(@Nullable SlotRecord value) {
+            slotRecord = value;
             return this;
         }
 

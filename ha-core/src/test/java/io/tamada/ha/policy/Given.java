@@ -57,6 +57,7 @@ import io.tamada.ha.port.PeerClient.FailsafePing;
 import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.SlotRecord;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.upgrade.LocalState;
 import io.tamada.ha.upgrade.UpgradeCodec;
@@ -721,6 +722,7 @@ final class Given {
                         .copied(copied)
                         .redo(redo)
                         .walShortage(walShortage)
+                        .slotRecord(slotRecord)
                         .refusesQueries(refusesQueries)
                         .restores(restores)
                         .lastUpstream(lastUpstream)
@@ -748,6 +750,7 @@ final class Given {
     List<String> absentPartners = List.of();
     @Nullable Lsn redo;
     @Nullable WalShortage walShortage;
+    @Nullable SlotRecord slotRecord;
     @Nullable Upstream lastUpstream;
     private UpgradeView.@Nullable Run step;
 

@@ -9,7 +9,6 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.Tags;
-import io.tamada.ha.policy.slots.HelperSlots;
 import io.tamada.ha.policy.slots.SlotPlanner;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.SlotPlan;
@@ -70,18 +69,6 @@ class SlotPlannerTest {
                                     null));
             default -> throw new AssertionError(given.postgres);
         };
-    }
-
-    @Test
-    void slots_that_citus_moves_shards_with_are_left_alone() {
-        SlotPlan plan = plan(leader());
-        SlotFacts moving =
-                new SlotFacts(
-                        true, false, null, "shop", "pgoutput", false, false, false, false, false);
-        assertThat(plan.ignored())
-                .anyMatch(m -> m.matches("citus_shard_move_slot_3_10", moving))
-                .noneMatch(m -> m.matches("citus_other", moving))
-                .noneMatch(m -> m.matches("citus_shard_split_slot_3_10", moving));
     }
 
     /// Nobody would ever advance them.
@@ -335,48 +322,6 @@ class SlotPlannerTest {
         assertThat(SlotPlanner.isSatisfied(plan, Map.of("feed", failover(true)), true)).isTrue();
         assertThat(SlotPlanner.isSatisfied(plan, Map.of("feed", failover(false)), true)).isFalse();
         assertThat(SlotPlanner.isSatisfied(plan, Map.of("feed", failover(false)), false)).isTrue();
-    }
-
-    @Test
-    void the_slot_of_a_table_copy_stays_as_long_as_a_subscription_may_use_it() {
-        String copy = "pg_16400_sync_16390_7301234567890123456";
-        Map<String, SlotFacts> idle =
-                Map.of(copy, logical("app", false), "s", logical("app", false));
-        LocalPostgres primary =
-                new LocalPostgres.Primary(
-                        Given.server(1, List.of(), idle), Lsn.of(1000), "", "on", null, true);
-        assertThat(leader().postgres(primary).turn().ordered(Rule.SYNC_SLOTS))
-                .isInstanceOfSatisfying(
-                        PostgresOrder.SyncSlots.class,
-                        order ->
-                                assertThat(order.plan().ignored())
-                                        .anyMatch(m -> m.matches(copy, logical("app", false)))
-                                        .noneMatch(m -> m.matches("s", logical("app", false))));
-
-        assertThat(HelperSlots.needed(idle, true)).as("left on a former primary").isEmpty();
-        assertThat(
-                        HelperSlots.needed(
-                                Map.of(copy, logical("app", false), "s", logical("app", true)),
-                                true))
-                .containsExactly(copy);
-        assertThat(
-                        HelperSlots.needed(
-                                Map.of(copy, logical("app", false), "s", logical("other", true)),
-                                false))
-                .isEmpty();
-    }
-
-    @Test
-    void the_slot_of_pg_createsubscriber_stays_on_a_primary() {
-        Map<String, SlotFacts> slots =
-                Map.of("pg_createsubscriber_5_9f3a1c", logical("app", false));
-        assertThat(HelperSlots.needed(slots, false)).hasSize(1);
-        assertThat(HelperSlots.needed(slots, true)).isEmpty();
-    }
-
-    private static SlotFacts logical(String database, boolean active) {
-        return new SlotFacts(
-                true, active, Lsn.of(5), database, "pgoutput", false, false, false, false, false);
     }
 
     private static SlotFacts failover(boolean synced) {

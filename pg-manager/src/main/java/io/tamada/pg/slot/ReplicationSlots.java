@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +53,14 @@ public final class ReplicationSlots {
         copyFailure = result instanceof TaskResult.Failed(String problem, _) ? problem : null;
     }
 
+    /// @param probed the slots that existed when the plan was made. A later one that is not in the
+    ///   plan belongs to another program
     /// @param by the deadline; remaining work is left to a later call
-    public OrderResult sync(PostgresInstance instance, SlotPlan plan, Deadline by)
+    public OrderResult sync(
+            PostgresInstance instance, SlotPlan plan, Set<String> probed, Deadline by)
             throws InterruptedException {
         try {
-            return new Pass(instance, plan, by).run();
+            return new Pass(instance, plan, by).run(probed);
         } catch (SQLException e) {
             return new OrderResult.Failed(
                     "could not read the replication slots: " + Sql.problem(e));
@@ -89,7 +93,12 @@ public final class ReplicationSlots {
             free = Integer.parseInt(String.valueOf(instance.sql.one(FREE)));
         }
 
-        OrderResult run() throws InterruptedException {
+        OrderResult run(Set<String> probed) throws InterruptedException {
+            slots.keySet()
+                    .removeIf(name ->
+                            !probed.contains(name)
+                                    && !plan.wanted().containsKey(name)
+                                    && !plan.absent().contains(name));
             new HashMap<>(slots).forEach(this::dropIfWrong);
             List<String> missing = missing().filter(name -> !plan.absent().contains(name)).toList();
             makeRoom(missing.size());

@@ -281,7 +281,7 @@ CASE WHEN (SELECT lower(wait_event) FROM pg_stat_get_activity(w.pid) WHERE w.pid
         """
                 .formatted(
                         version >= 170_000
-                                ? "failover AND (synced OR NOT pg_is_in_recovery() OR current_setting('sync_replication_slots')::bool)"
+                                ? "failover AND ((synced AND pg_is_in_recovery()) OR current_setting('sync_replication_slots')::bool)"
                                 : "false",
                         version >= 170_000 ? "synced" : "false",
                         version >= 130_000 ? "coalesce(wal_status = 'lost', false)" : "false");

@@ -9,6 +9,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.slots.SlotPlanner;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.SlotPlan;
+import io.tamada.ha.port.SlotRecord;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -76,13 +77,14 @@ public final class CommonRules {
                 || !d.notYet(Rule.SYNC_SLOTS)) {
             return null;
         }
-        SlotPlan wanted =
-                d.seen.settings().useSlots()
-                        ? new SlotPlanner(d, view).plan()
-                        : SlotPlanner.noSlots(d);
+        SlotPlanner planner = new SlotPlanner(d, view);
+        SlotPlan wanted = d.seen.settings().useSlots() ? planner.plan() : planner.noSlots();
         SlotPlan plan = keepUnknown ? wanted.keepingUnknown() : wanted;
         boolean standby = d.seen.postgres() instanceof LocalPostgres.Standby;
-        if (SlotPlanner.isSatisfied(plan, server.slots(), standby)) {
+        // Slots that Patroni or an earlier release has created are in place, but not on record.
+        SlotRecord record = d.seen.facts().slotRecord();
+        boolean recorded = record == null || record.planned(plan).equals(record);
+        if (recorded && SlotPlanner.isSatisfied(plan, server.slots(), standby)) {
             return null;
         }
         boolean merelyBehind =

@@ -18,6 +18,7 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.leader.SiteHandover;
+import io.tamada.ha.policy.slots.ForeignSlots;
 import io.tamada.ha.policy.slots.LostSlots;
 import io.tamada.ha.policy.slots.MemberWal;
 import io.tamada.ha.policy.standby.MissingWalRules;
@@ -64,6 +65,7 @@ public final class Problems {
                         StartAttempts.problem(seen, memory.start().attempts()),
                         LostSlots.problem(seen),
                         MemberWal.problem(seen),
+                        ForeignSlots.problem(seen),
                         ApplicationNameConflicts.problem(seen, memory.replication().senders()),
                         ofMissingWal(seen, memory.standby().clonedForWalNanos()))
                 .filter(Objects::nonNull)

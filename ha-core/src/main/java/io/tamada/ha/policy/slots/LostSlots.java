@@ -12,6 +12,7 @@ import io.tamada.ha.model.Values;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.port.SlotRecord;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// were missing when this member was promoted. Recreating such a slot would make its consumer skip
 /// changes without an error.
 ///
-/// `/status` records that a slot has existed. It lists a lost slot with position 0, which also
-/// stops standbys from copying it.
+/// Both `/status` and each member's [SlotRecord] show that a slot has existed, because either can
+/// be lost. `/status` lists a lost slot with position 0, which also stops standbys from copying it.
 public final class LostSlots {
 
     private static final String OPTION = "recreate_if_lost";
@@ -46,7 +47,7 @@ public final class LostSlots {
                     SlotFacts local = server.slots().get(name);
                     boolean lost =
                             local == null
-                                    ? view.status().slots().containsKey(name)
+                                    ? hasExisted(seen, view, name)
                                     : local.lost() && SlotPlanner.isOfKind(definition, local);
                     boolean applies =
                             definition instanceof SlotDefinition.Logical
@@ -56,6 +57,12 @@ public final class LostSlots {
                     }
                 });
         return kept;
+    }
+
+    private static boolean hasExisted(Observation seen, ClusterView view, String name) {
+        SlotRecord record = seen.facts().slotRecord();
+        return view.status().slots().containsKey(name)
+                || (record != null && record.existed().contains(name));
     }
 
     private static boolean mayRecreate(ClusterSettings settings, String name) {
@@ -74,7 +81,7 @@ public final class LostSlots {
                 .permanentSlots()
                 .forEach((name, definition) -> {
                     SlotFacts local = server.slots().get(name);
-                    boolean known = local != null || view.status().slots().containsKey(name);
+                    boolean known = local != null || hasExisted(d.seen, view, name);
                     boolean usable = local != null && !local.lost() && positions.containsKey(name);
                     if (definition instanceof SlotDefinition.Logical && known && !usable) {
                         positions.put(name, Lsn.ZERO);

@@ -24,14 +24,6 @@ public record SlotPlanner(DecisionContext d, ClusterView view) {
 
     private static final SlotDefinition PHYSICAL = new SlotDefinition.Physical(null);
 
-    /// Citus creates and drops these slots itself when it moves or splits shards.
-    private static final List<SlotDefinition.Matcher> OF_CITUS =
-            List.of(
-                    new SlotDefinition.Matcher(
-                            "citus_shard_move_slot_*", "logical", null, "pgoutput"),
-                    new SlotDefinition.Matcher(
-                            "citus_shard_split_slot_*", "logical", null, "citus"));
-
     public SlotPlan plan() {
         Map<String, SlotPlan.Wanted> wanted = new TreeMap<>();
         boolean leads = d.seen.lease() != null;
@@ -58,7 +50,7 @@ public record SlotPlanner(DecisionContext d, ClusterView view) {
         // An absent member reconnects to the leader, so the leader keeps its slot even though the
         // slot holds back vacuum.
         absent.forEach(name -> wanted.put(name, new SlotPlan.Wanted(PHYSICAL, null, leads)));
-        List<SlotDefinition.Matcher> ignored = ignored(d);
+        List<SlotDefinition.Matcher> ignored = ignored();
         for (String lost : LostSlots.kept(d.seen, view)) {
             wanted.remove(lost);
             ignored.add(new SlotDefinition.Matcher(lost, null, null, null));
@@ -84,20 +76,16 @@ public record SlotPlanner(DecisionContext d, ClusterView view) {
         return new SlotPlan(wanted, ignored, d.paused(), clean, absent);
     }
 
-    /// If slots are disabled, the remaining ones must be dropped or they would retain WAL forever.
-    public static SlotPlan noSlots(DecisionContext d) {
-        return new SlotPlan(Map.of(), ignored(d), d.paused(), false);
+    /// If slots are disabled, the remaining managed ones must be dropped or they would retain WAL
+    /// forever.
+    public SlotPlan noSlots() {
+        return new SlotPlan(Map.of(), ignored(), d.paused(), false);
     }
 
-    private static List<SlotDefinition.Matcher> ignored(DecisionContext d) {
+    private List<SlotDefinition.Matcher> ignored() {
         List<SlotDefinition.Matcher> ignored = new ArrayList<>(d.seen.settings().ignoreSlots());
-        ignored.addAll(OF_CITUS);
-        LocalPostgres.Server server = d.seen.postgres().running();
-        if (server != null) {
-            HelperSlots.needed(server.slots(), d.seen.postgres() instanceof LocalPostgres.Standby)
-                    .forEach(name ->
-                            ignored.add(new SlotDefinition.Matcher(name, null, null, null)));
-        }
+        ForeignSlots.kept(d.seen, view)
+                .forEach(name -> ignored.add(new SlotDefinition.Matcher(name, null, null, null)));
         return ignored;
     }
 
@@ -190,7 +178,11 @@ public record SlotPlanner(DecisionContext d, ClusterView view) {
     /// Whether the plan would create, drop or advance nothing, so that no SQL is needed.
     public static boolean isSatisfied(
             SlotPlan plan, Map<String, SlotFacts> slots, boolean standby) {
-        if (plan.cleanXmin() && slots.values().stream().anyMatch(s -> s.isLeftover(standby))) {
+        if (plan.cleanXmin()
+                && slots.entrySet().stream()
+                        .anyMatch(e ->
+                                e.getValue().isLeftover(standby)
+                                        && !isIgnored(plan, e.getKey(), e.getValue()))) {
             return false;
         }
         for (Map.Entry<String, SlotPlan.Wanted> e : plan.wanted().entrySet()) {
@@ -234,8 +226,10 @@ public record SlotPlanner(DecisionContext d, ClusterView view) {
     }
 
     private static boolean mayStay(SlotPlan plan, String name, SlotFacts facts) {
-        return plan.keepUnknown()
-                || facts.failover()
-                || plan.ignored().stream().anyMatch(m -> m.matches(name, facts));
+        return plan.keepUnknown() || facts.failover() || isIgnored(plan, name, facts);
+    }
+
+    private static boolean isIgnored(SlotPlan plan, String name, SlotFacts facts) {
+        return plan.ignored().stream().anyMatch(m -> m.matches(name, facts));
     }
 }

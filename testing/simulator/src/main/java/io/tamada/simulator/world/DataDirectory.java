@@ -6,6 +6,7 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.SlotRecord;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,8 @@ public final class DataDirectory {
 
     /// Physical replication slots and their `restart_lsn`.
     final TreeMap<String, Lsn> slots = new TreeMap<>();
+
+    SlotRecord slotRecord = SlotRecord.EMPTY;
 
     /// A new cluster.
     DataDirectory(SystemId systemId, long start) {

@@ -377,6 +377,7 @@ public final class PostgresPort implements PostgresControl {
         return PostgresFacts.builder(this)
                 .redo(disk == null ? null : Lsn.of(disk.redo()))
                 .walShortage(disk == null ? null : disk.shortage())
+                .slotRecord(data == null ? null : data.slotRecord)
                 .copied(data != null && data.copied)
                 .recoveryConflict(server.phase() == Phase.STANDBY && server.replay().hasConflict())
                 .build();

@@ -18,8 +18,14 @@ final class Slots {
     /// @param start where a new slot begins
     static void sync(DataDirectory data, SlotPlan plan, long start) {
         Map<String, Lsn> slots = data.slots;
+        data.slotRecord = data.slotRecord.planned(plan);
         if (!plan.keepUnknown()) {
-            slots.keySet().retainAll(plan.wanted().keySet());
+            SlotFacts physical = SlotFacts.physical(false, null);
+            slots.keySet()
+                    .removeIf(name ->
+                            !plan.wanted().containsKey(name)
+                                    && plan.ignored().stream()
+                                            .noneMatch(m -> m.matches(name, physical)));
         }
         plan.wanted()
                 .forEach((name, wanted) -> {
