@@ -7,6 +7,7 @@ import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
@@ -35,7 +36,7 @@ public final class EmbedEngine {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final TimeSource TIME = new SystemTime();
     private static final ConfigDocument DYNAMIC =
-            ConfigDocument.of(Map.of("ttl", 10, "loop_wait", 1, "retry_timeout", 4));
+            ConfigDocument.of(Map.of("ttl", 10, "loop_wait", 1, "retry_timeout", 4, "synchronous_mode", true));
 
     private EmbedEngine() {}
 
@@ -62,8 +63,8 @@ public final class EmbedEngine {
             one.start();
             await("one leads", () -> isPrimary(one));
             two.start();
+            await("two is synchronous", () -> isSynchronous(two, "two"));
             first.sql("CREATE TABLE orders AS SELECT 1 AS id");
-            await("two has the row", () -> second.hasTable("orders") && isStreaming(two));
 
             running.remove(MemberName.of("one"));
             one.close();
@@ -120,9 +121,9 @@ public final class EmbedEngine {
                 && status.postgres() instanceof LocalPostgres.Primary;
     }
 
-    private static boolean isStreaming(HaAgent agent) {
-        return agent.status().postgres() instanceof LocalPostgres.Standby standby
-                && standby.isStreaming();
+    private static boolean isSynchronous(HaAgent agent, String name) {
+        ClusterView view = agent.status().view();
+        return view != null && view.sync().value().lists(MemberName.of(name));
     }
 
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {

@@ -8,6 +8,7 @@ import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.WalSender;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresControl;
@@ -28,10 +29,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Just enough of a [PostgresControl] for a first failover, on PostgreSQL 13 or later. It has no
-/// passwords, slots, synchronous replication or rewind, and lets only this user connect, through a
-/// socket in a private directory. `PostgresManager` in `tamada-pg-manager` is the complete one.
+/// passwords, slots or rewind, and lets only this user connect, through a socket in a private
+/// directory. `PostgresManager` in `tamada-pg-manager` is the complete one.
 final class PlainPostgres implements PostgresControl {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -43,7 +45,10 @@ final class PlainPostgres implements PostgresControl {
                 CASE WHEN pg_is_in_recovery() THEN coalesce(pg_last_wal_receive_lsn(), '0/0') ELSE pg_current_wal_flush_lsn() END,
                 coalesce(pg_last_wal_replay_lsn(), '0/0'), (SELECT status FROM pg_stat_wal_receiver),
                 CASE WHEN NOT pg_is_in_recovery() THEN ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int
-                    ELSE coalesce((SELECT nullif(received_tli, 0) FROM pg_stat_wal_receiver), (SELECT timeline_id FROM pg_control_checkpoint())) END
+                    ELSE coalesce((SELECT nullif(received_tli, 0) FROM pg_stat_wal_receiver), (SELECT timeline_id FROM pg_control_checkpoint())) END,
+                current_setting('synchronous_standby_names'),
+                (SELECT string_agg(concat_ws(' ', application_name, state, sync_state, sync_priority, flush_lsn), ',')
+                    FROM pg_stat_replication WHERE flush_lsn IS NOT NULL)
             """;
 
     private final Path programs;
@@ -51,8 +56,10 @@ final class PlainPostgres implements PostgresControl {
     private final Path sockets;
     private final int port;
     private volatile Upstream upstream = Upstream.none();
+    private volatile String synchronousStandbys = "";
     private volatile boolean primary;
 
+    /// @param data has the member's name, under which the primary then knows this standby
     PlainPostgres(Path programs, Path data, int port) throws IOException {
         this.programs = programs;
         this.data = data;
@@ -96,15 +103,26 @@ final class PlainPostgres implements PostgresControl {
                         Timeline.of(Integer.parseInt(row[7])),
                         false,
                         PendingRestart.NONE,
-                        List.of(),
+                        Stream.of(row[9].split(",", -1))
+                                .filter(sender -> !sender.isEmpty())
+                                .map(PlainPostgres::sender)
+                                .toList(),
                         Map.of());
         primary = row[0].equals("f");
         Lsn end = Lsn.parse(row[4]);
         String state = row[6].equals("streaming") ? row[6] : null;
         return primary
-                ? new LocalPostgres.Primary(server, end, "", "on", null, true)
+                ? new LocalPostgres.Primary(server, end, row[8], "on", null, true)
                 : new LocalPostgres.Standby(
                         server, end, Lsn.parse(row[5]), null, false, state, upstream, null);
+    }
+
+    private static WalSender sender(String text) {
+        String[] fields = text.split(" ", -1);
+        Lsn flushed = Lsn.parse(fields[4]);
+        int priority = Integer.parseInt(fields[3]);
+        return new WalSender(
+                fields[0], "", null, fields[1], fields[2], priority, flushed, flushed, flushed);
     }
 
     private ControlData control(Duration timeout) throws InterruptedException {
@@ -133,6 +151,10 @@ final class PlainPostgres implements PostgresControl {
         try {
             if (order instanceof PostgresOrder.Follow follow) {
                 configure(follow.upstream());
+                run(by.remaining(), "pg_ctl", "reload");
+            } else if (order instanceof PostgresOrder.SetSynchronousStandbys names) {
+                synchronousStandbys = names.value();
+                configure(upstream);
                 run(by.remaining(), "pg_ctl", "reload");
             }
             return OrderResult.DONE;
@@ -204,8 +226,20 @@ final class PlainPostgres implements PostgresControl {
     private void configure(Upstream source) throws IOException {
         Files.writeString(
                 data.resolve("postgresql.auto.conf"),
-                "listen_addresses = ''\nport = %d\nunix_socket_directories = '%s'\nprimary_conninfo = '%s'\n"
-                        .formatted(port, sockets, conninfo(source)));
+                """
+                listen_addresses = ''
+                port = %d
+                unix_socket_directories = '%s'
+                cluster_name = '%s'
+                primary_conninfo = '%s'
+                synchronous_standby_names = '%s'
+                """
+                        .formatted(
+                                port,
+                                sockets,
+                                data.getFileName(),
+                                conninfo(source),
+                                synchronousStandbys));
         upstream = source;
     }
 
@@ -249,17 +283,6 @@ final class PlainPostgres implements PostgresControl {
 
     String sql(String statement) throws IOException, InterruptedException {
         return psql(statement, TIMEOUT);
-    }
-
-    boolean hasTable(String name) {
-        try {
-            return sql("SELECT tablename FROM pg_tables").lines().anyMatch(name::equals);
-        } catch (IOException e) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     private String psql(String statement, Duration timeout)

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class OrdersTest {
 
     @RegisterExtension
-    static final PostgresCluster DATABASE = PostgresCluster.ofMembers(3).synchronous();
+    static final PostgresCluster DATABASE = PostgresCluster.ofMembers(3);
 
     @Test
     void noOrderIsLostWithTheServer() throws Exception {

@@ -8,6 +8,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Values;
 import io.tamada.ha.settings.AgentKeys;
+import io.tamada.ha.settings.DynamicKeys;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -211,13 +212,30 @@ public final class LocalConfiguration {
         return document().at("bootstrap") instanceof Map<?, ?> || citusGroup() != null;
     }
 
-    /// Returns the initial dynamic configuration of a new cluster.
+    /// Returns the initial dynamic configuration of a new cluster. It is synchronous unless the
+    /// file chooses otherwise. The mode is written out, because an absent key means off, for
+    /// Patroni and for every existing cluster.
     public ConfigDocument firstDynamic() {
         ConfigDocument first = document().section("bootstrap", "dcs");
-        // Data lost in one Citus group would leave it inconsistent with the other groups.
-        return citusGroup() != null && first.at("synchronous_mode") == null
-                ? first.patched(ConfigDocument.of(Map.of("synchronous_mode", "quorum")))
-                : first;
+        String mode = DynamicKeys.SYNCHRONOUS_MODE.name();
+        if (first.at(mode) != null || !mayInitialize()) {
+            return first;
+        }
+        if (citusGroup() != null) {
+            // Data lost in one Citus group would leave it inconsistent with the other groups.
+            return first.with(mode, "quorum");
+        }
+        boolean acceptsLoss = first.at(DynamicKeys.MAXIMUM_LAG_ON_FAILOVER.name()) != null;
+        // Synchronous mode would replace the standbys that the user has named.
+        return acceptsLoss || namesStandbys(first) || namesStandbys(document())
+                ? first
+                : first.with(mode, true);
+    }
+
+    private static boolean namesStandbys(ConfigDocument layer) {
+        return layer.at("postgresql", "parameters", "synchronous_standby_names")
+                        instanceof String names
+                && !names.isBlank();
     }
 
     /// Returns a dynamic configuration with the effective values of its `postgresql` section.

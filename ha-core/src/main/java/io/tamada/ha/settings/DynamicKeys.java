@@ -104,7 +104,7 @@ public final class DynamicKeys {
                     "synchronous_mode",
                     "off",
                     List.of("on", "true", "yes", "1", "off", "false", "no", "0", "quorum"),
-                    "Enables synchronous replication. `quorum` selects quorum commit.");
+                    "Enables synchronous replication. `quorum` selects quorum commit. A new cluster gets `true` unless `bootstrap.dcs` names this setting or `maximum_lag_on_failover`.");
 
     public static final Flag SYNCHRONOUS_MODE_STRICT =
             new Flag(

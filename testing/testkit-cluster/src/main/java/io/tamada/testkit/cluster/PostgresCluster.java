@@ -66,19 +66,25 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
         this.synchronousMode = synchronousMode;
     }
 
-    /// Returns a cluster with asynchronous replication, the default. A failover can lose the last
-    /// commits.
+    /// Returns a cluster with one synchronous standby, the default. A failover loses no
+    /// acknowledged commit.
     ///
     /// @param size the number of members, from 1 to 9
     public static PostgresCluster ofMembers(int size) {
         if (size < 1 || size > 9) {
             throw new IllegalArgumentException("size is " + size + "; expected 1 to 9");
         }
+        return new PostgresCluster(size, "on");
+    }
+
+    /// Returns a cluster of the same size with asynchronous replication. A failover can lose the
+    /// last commits.
+    public PostgresCluster asynchronous() {
         return new PostgresCluster(size, "off");
     }
 
-    /// Returns a cluster of the same size with quorum-based synchronous replication to one standby.
-    /// A failover loses no acknowledged commit.
+    /// Returns a cluster of the same size with quorum commit, in which a commit waits for any one
+    /// standby.
     public PostgresCluster synchronous() {
         return new PostgresCluster(size, "quorum");
     }
