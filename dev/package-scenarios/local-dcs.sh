@@ -16,7 +16,7 @@ END
     configure "$host" etcd3
     # The lease outlasts every wait of this test, so only a handover can replace the primary.
     on "$host" sed -i -e 's/^  hosts: .*/  hosts: [127.0.0.1:2379]/' -e 's|data_dir: .*|data_dir: /usr/local/pgsql/data|' \
-        -e 's/^  dcs: {/&ttl: 900, /' /etc/tamada/node.yml
+        -e 's/^  dcs:$/&\n    ttl: 900/' /etc/tamada/node.yml
 done
 for host in "${members[@]}"; do
     on "$host" systemctl --quiet enable --now tamada

@@ -10,11 +10,13 @@ restapi:
 
 consul:
   host: 127.0.0.1:8500
-  # token: change-me
+  token: '#FIXME'             # with Consul's ACLs enabled, and their default policy set to deny
   register_service: true
 
 bootstrap:
-  dcs: {postgresql: {use_pg_rewind: true}}
+  dcs:
+    synchronous_mode: quorum  # a commit waits for any one standby, so a failover loses none
+    postgresql: {use_pg_rewind: true}
   initdb: [data-checksums, {encoding: UTF8}]
 
 postgresql:

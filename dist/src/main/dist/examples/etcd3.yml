@@ -10,15 +10,17 @@ restapi:
 
 etcd3:
   hosts: ['10.0.0.11:2379', '10.0.0.12:2379', '10.0.0.13:2379']
+  username: tamada            # with etcd's authentication enabled, and a role for /service/demo/ only
+  password: '#FIXME'
   # protocol: https
   # cacert: /etc/tamada/etcd-ca.crt
   # cert: /etc/tamada/etcd-client.crt
   # key: /etc/tamada/etcd-client.key
-  # username: tamada
-  # password: '#FIXME'
 
 bootstrap:
-  dcs: {postgresql: {use_pg_rewind: true}}
+  dcs:
+    synchronous_mode: quorum  # a commit waits for any one standby, so a failover loses none
+    postgresql: {use_pg_rewind: true}
   initdb: [data-checksums, {encoding: UTF8}]
 
 postgresql:

@@ -15,7 +15,9 @@ kubernetes:
   use_endpoints: true         # the leader's Service needs no selector
 
 bootstrap:
-  dcs: {postgresql: {use_pg_rewind: true}}
+  dcs:
+    synchronous_mode: quorum  # a commit waits for any one standby, so a failover loses none
+    postgresql: {use_pg_rewind: true}
   initdb: [data-checksums, {encoding: UTF8}]
 
 postgresql:

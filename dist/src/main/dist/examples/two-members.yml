@@ -1,9 +1,8 @@
 # One of two members with the embedded Raft DCS. Two voters have no majority after one fails, so a third voter
 # runs on any small host without PostgreSQL: see two-members-voter.yml.
 #
-# Replication is asynchronous: if the primary's host is lost, so are its last commits. With
-# `synchronous_mode: on` a failover loses none, but while the standby is down the primary commits alone
-# and cannot be replaced. Strict mode would block commits instead. Only three members avoid both.
+# A commit waits for the standby, so a failover loses none. While the standby is down, the primary commits
+# alone and cannot be replaced. Strict mode would block commits instead. Only three members avoid both.
 #
 # See three-members.yml for the other settings.
 scope: demo
@@ -21,7 +20,9 @@ raft:
   password: '#FIXME'
 
 bootstrap:
-  dcs: {postgresql: {use_pg_rewind: true}}
+  dcs:
+    synchronous_mode: true
+    postgresql: {use_pg_rewind: true}
   initdb: [data-checksums, {encoding: UTF8}]
 
 postgresql:

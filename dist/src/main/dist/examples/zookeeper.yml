@@ -10,9 +10,12 @@ restapi:
 
 zookeeper:
   hosts: ['10.0.0.11:2181', '10.0.0.12:2181', '10.0.0.13:2181']
+  auth_data: {digest: '#FIXME'}   # USER:PASSWORD, the same on all members; nobody else gets access
 
 bootstrap:
-  dcs: {postgresql: {use_pg_rewind: true}}
+  dcs:
+    synchronous_mode: quorum  # a commit waits for any one standby, so a failover loses none
+    postgresql: {use_pg_rewind: true}
   initdb: [data-checksums, {encoding: UTF8}]
 
 postgresql:

@@ -40,7 +40,7 @@ class ExampleConfigurationsTest {
         assertThat(read(file).isRefused()).isTrue();
         assertThat(read(file).findings())
                 .allSatisfy(finding -> {
-                    assertThat(finding.path()).endsWith(".password");
+                    assertThat(finding.path()).matches(".*\\.(password|token|digest)");
                     assertThat(finding.text()).contains("placeholder");
                 });
     }

@@ -17,11 +17,11 @@ enum Layout {
                     true,
                     "failsafe_mode",
                     "quorum")),
-    TWO_MEMBERS(2, Map.of()),
+    TWO_MEMBERS(2, Map.of("synchronous_mode", true)),
     FIVE_MEMBERS(5, Map.of("synchronous_mode", "quorum", "synchronous_node_count", 1)),
 
     /// The samples for etcd, Consul and ZooKeeper.
-    EXTERNAL_DCS(3, Map.of()),
+    EXTERNAL_DCS(3, Map.of("synchronous_mode", "quorum")),
     KUBERNETES(3, Map.of("failsafe_mode", true)),
 
     /// The three-member sample, with one member that must not be promoted.
