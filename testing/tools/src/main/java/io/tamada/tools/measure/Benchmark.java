@@ -322,6 +322,11 @@ public final class Benchmark {
         flags.given().stream()
                 .filter(each -> each.startsWith("fact="))
                 .forEach(fact -> text.append("* ").append(fact.substring(5)).append('\n'));
+        text.append("* Replication, the same for all columns: ")
+                .append(
+                        flags.has("busy")
+                                ? "strict quorum commit\n"
+                                : "asynchronous, unless a row names another mode\n");
         problems.forEach(problem -> text.append("* FAILED: ").append(problem).append('\n'));
         text.append("\n| Measurement |");
         contenders.forEach(contender ->

@@ -73,6 +73,7 @@ final class LonePrimary implements AutoCloseable {
                 new ClusterBuilder(folder, contender.software(), programs.postgres())
                         .hosts(List.of(host))
                         .dcs(new Behind(way, etcd))
+                        .dynamic("synchronous_mode: false")
                         .timings(contender.timings());
         cluster = (watched ? builder.settings(watchdog) : builder).build();
         member = cluster.members().getFirst();

@@ -118,6 +118,7 @@ final class Scale {
                         .members(size.members())
                         .observers(size.members() - 3)
                         .timings(Timings.DEFAULT)
+                        .dynamic("synchronous_mode: false")
                         .settings(
                                 "bootstrap: {method: prepared, prepared: {command: '%s'}}"
                                         .formatted(script))

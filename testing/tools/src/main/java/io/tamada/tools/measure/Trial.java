@@ -86,6 +86,7 @@ final class Trial implements AutoCloseable {
                 new ClusterBuilder(folder, contender.software(), programs.postgres())
                         .members(SIZE)
                         .timings(contender.timings())
+                        .dynamic("synchronous_mode: false")
                         .parameters(parameters);
         server.ifPresent(builder::dcs);
         cluster = builder.build();
