@@ -21,9 +21,8 @@ start_member() {
 
 # join HOST
 join() {
-    local tls=''
-    ! has_tls || { tls=--tls && cp "$work"/ca.{crt,key} "$work/host${members[0]}/members/"; }
-    block operations 'Add a member' | sed "s/--tls node4=10.0.0.4/$tls node$1=10.0.0.$1/" | run "${members[0]}"
+    ! has_tls || cp "$work"/ca.{crt,key} "$work/host${members[0]}/members/"
+    block operations 'Add a member' | sed "s/node4=10.0.0.4/node$1=10.0.0.$1/" | run "${members[0]}"
     start_member "$1" "${members[0]}"
     use_members "${members[@]}" "$1"
     list_partners

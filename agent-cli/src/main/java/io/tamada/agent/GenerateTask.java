@@ -25,6 +25,7 @@ record GenerateTask(
     private static final String HEAD =
             """
             # Replace every #FIXME. Run tamada --validate-config FILE to list the remaining ones.
+            # All members need the same passwords, also that of restapi.authentication.
             """;
 
     int run(Options options) {

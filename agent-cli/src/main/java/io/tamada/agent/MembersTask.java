@@ -32,13 +32,14 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
     /// @param hosts each as `[NAME=]ADDRESS`
     /// @param scope null for that of the sample
     /// @param join the configuration of an existing member; null for a new cluster
-    /// @param tls whether to write certificates too
+    /// @param tls whether to write certificates too; null to do so unless the hosts join a cluster
+    ///   without TLS
     record Request(
             Path directory,
             List<String> hosts,
             @Nullable String scope,
             @Nullable Path join,
-            boolean tls) {}
+            @Nullable Boolean tls) {}
 
     int run(Request request) {
         try {
@@ -79,7 +80,8 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
         if (request.scope() != null) {
             sample = sample.patched(ConfigDocument.of(Map.of("scope", request.scope())));
         }
-        if (request.tls()) {
+        boolean tls = Objects.requireNonNullElse(request.tls(), true);
+        if (tls) {
             sample = TlsSettings.addedTo(sample, dcs);
         }
         String preface =
@@ -91,13 +93,13 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                         .formatted(name);
         Map<String, String> files =
                 texts(MemberFiles.founding(sample, dcs, hosts), preface + Files.readString(file));
-        if (request.tls()) {
+        if (tls) {
             files.putAll(new MemberCertificates(new SystemTime()).founding(hosts));
         }
         write(request.directory(), files);
         if (small) {
             warn(
-                    "replication is asynchronous. Until the DCS has three voters there is no failover, and the loss of any host, even a standby's, stops all writes; see docs/planning.md");
+                    "until the DCS has three voters there is no failover, and the loss of any host, even a standby's, stops all writes; see docs/planning.md");
         }
         warnOfNetworks(hosts, hosts);
     }
@@ -116,7 +118,8 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
         Map<String, String> files =
                 texts(joining, Files.isRegularFile(file) ? Files.readString(file) : "");
         List<String> expected = TlsSettings.certificates(member, dcs);
-        if (request.tls()) {
+        boolean tls = Objects.requireNonNullElse(request.tls(), !expected.isEmpty());
+        if (tls) {
             if (expected.isEmpty()) {
                 throw new IllegalArgumentException(
                         file
@@ -127,11 +130,11 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                             .joining(request.directory(), trusted(file, member, dcs), hosts));
         }
         write(request.directory(), files);
-        if (!request.tls() && !expected.isEmpty()) {
+        if (!tls && !expected.isEmpty()) {
             warn(
-                    "no certificate was written, but each new host needs its own in %s, from the cluster's CA; --tls writes it if that CA's ca.crt and ca.key are in %s"
-                            .formatted(String.join(" and ", expected), request.directory()));
-        } else if (request.tls() && !expected.equals(List.of(TlsSettings.CERTIFICATE))) {
+                    "no certificate was written, but each new host needs its own in %s, from the cluster's CA"
+                            .formatted(String.join(" and ", expected)));
+        } else if (tls && !expected.equals(List.of(TlsSettings.CERTIFICATE))) {
             warn(
                     "the new files expect the certificate in %s, as the member's does; install it and its key where they say"
                             .formatted(String.join(" and ", expected)));

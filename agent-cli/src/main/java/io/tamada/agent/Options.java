@@ -44,7 +44,7 @@ record Options(
             """
             Usage: tamada [OPTION]... [CONFIG.yml|DIRECTORY]
                    tamada doctor [--json] [CONFIG.yml|DIRECTORY]
-                   tamada --generate-members DIRECTORY [--tls] [--scope NAME|--join FILE]
+                   tamada --generate-members DIRECTORY [--no-tls] [--scope NAME|--join FILE]
                           [NAME=]ADDRESS...
 
             Runs a PostgreSQL server as a member of a high-availability cluster. The members
@@ -73,8 +73,11 @@ record Options(
               --generate-members        write DIRECTORY/NAME.yml for each host, with new shared
                                         passwords, and exit; overwrites nothing
               --tls                     with --generate-members: require TLS, and write NAME.crt,
-                                        NAME.key, ca.crt and ca.key with openssl; with --join,
-                                        sign with the ca.crt and ca.key in DIRECTORY
+                                        NAME.key, ca.crt and ca.key with openssl (default); with
+                                        --join, sign with the ca.crt and ca.key in DIRECTORY
+                                        (default if the member has TLS)
+              --no-tls                  with --generate-members: write no certificates; a new
+                                        cluster then has no TLS
               --scope NAME              with --generate-members: the cluster name (default: demo)
               --join FILE               with --generate-members: the hosts join the cluster of the
                                         member that has this configuration
@@ -83,7 +86,7 @@ record Options(
               --help, -h                print this help, and exit
 
             Examples:
-              tamada --generate-members cluster --tls 10.0.0.1 10.0.0.2 10.0.0.3
+              tamada --generate-members cluster 10.0.0.1 10.0.0.2 10.0.0.3
               tamada /etc/tamada/node.yml
               tamada --validate-config /etc/tamada/node.yml
               tamada doctor /etc/tamada/node.yml
@@ -142,7 +145,7 @@ record Options(
         boolean ignorePort = false;
         boolean print = false;
         boolean json = false;
-        boolean tls = false;
+        Boolean tls = null;
         Iterator<String> rest = arguments.iterator();
         while (rest.hasNext()) {
             String argument = rest.next();
@@ -156,6 +159,7 @@ record Options(
                 case "--print", "-p" -> print = true;
                 case "--json" -> json = true;
                 case "--tls" -> tls = true;
+                case "--no-tls" -> tls = false;
                 default -> {
                     String[] option = argument.split("=", 2);
                     if (EXAMPLES.containsKey(option[0])) {
@@ -191,8 +195,9 @@ record Options(
                     null,
                     task == Task.MEMBERS ? members(words, values, tls) : null);
         }
-        if (!values.isEmpty() || tls) {
-            throw new UsageException("--tls, --scope and --join require --generate-members");
+        if (!values.isEmpty() || tls != null) {
+            throw new UsageException(
+                    "--tls, --no-tls, --scope and --join require --generate-members");
         }
         if (words.size() > 1) {
             throw new UsageException(
@@ -209,7 +214,8 @@ record Options(
     }
 
     private static MembersTask.Request members(
-            List<String> words, Map<String, String> values, boolean tls) throws UsageException {
+            List<String> words, Map<String, String> values, @Nullable Boolean tls)
+            throws UsageException {
         if (words.size() < 2 || words.getFirst().matches("(\\d+\\.){3}\\d+|[^/]*[=:][^/]*")) {
             throw new UsageException("--generate-members requires a directory, and then the hosts");
         }

@@ -151,7 +151,7 @@ class GenerateMembersTest {
     @ParameterizedTest
     @CsvSource({
         "two-members.yml, 10.1.0.1 10.2.0.2",
-        "three-members.yml, --tls 10.1.0.1 10.2.0.2 10.1.0.3"
+        "three-members.yml, 10.1.0.1 10.2.0.2 10.1.0.3"
     })
     void theFilesKeepTheCommentsOfTheSample(String sample, String hosts) throws Exception {
         generate(0, ". " + hosts);
@@ -174,7 +174,7 @@ class GenerateMembersTest {
 
     @Test
     void aLaterMemberDoesNotShareTheSlotOfAnother() throws Exception {
-        generate(0, ". pg-1=10.1.0.1 pg-2=10.1.0.2");
+        generate(0, ". --no-tls pg-1=10.1.0.1 pg-2=10.1.0.2");
 
         assertThat(generate(1, "elsewhere --join pg-1.yml PG.1=10.1.0.3")).contains("slot pg_1");
         assertThat(generate(1, ". --join pg-1.yml pg_2=10.1.0.3")).contains("slot pg_2");
@@ -183,9 +183,9 @@ class GenerateMembersTest {
 
     @Test
     void oneAuthoritySignsEveryHost() throws Exception {
-        generate(0, ". --tls a=10.1.0.1 b=db2 c=fd00::3");
+        generate(0, ". a=10.1.0.1 b=db2 c=fd00::3");
         X509Certificate authority = certificate("ca");
-        assertThat(generate(0, ". --join a.yml --tls d=10.9.0.4")).contains("hostssl replication");
+        assertThat(generate(0, ". --join a.yml d=10.9.0.4")).contains("hostssl replication");
 
         assertThat(certificate("ca")).isEqualTo(authority);
         assertThat(file("d").at("bootstrap")).isNull();
@@ -217,15 +217,15 @@ class GenerateMembersTest {
 
     @Test
     void aLaterMemberNeverGetsAnotherAuthority() throws Exception {
-        generate(0, "secure --tls 10.1.0.1");
-        generate(0, "other --tls 10.1.0.1");
-        generate(0, "plain 10.1.0.1");
+        generate(0, "secure 10.1.0.1");
+        generate(0, "other 10.1.0.1");
+        generate(0, "plain --no-tls 10.1.0.1");
         Path member = folder.resolve("secure/node1.yml");
         Files.writeString(
                 member,
                 Files.readString(member)
                         .replace("/etc/tamada/ca.crt", folder.resolve("secure/ca.crt").toString()));
-        String join = " --tls --join secure/node1.yml late=10.1.0.2";
+        String join = " --join secure/node1.yml late=10.1.0.2";
 
         assertThat(generate(1, "new" + join))
                 .contains("put the cluster's ca.crt and ca.key into new");
@@ -238,7 +238,7 @@ class GenerateMembersTest {
         assertThat(List.of("new", "other/late.yml", "secure/late.yml", "secure/late.key"))
                 .allSatisfy(name -> assertThat(folder.resolve(name)).doesNotExist());
 
-        assertThat(generate(0, "new --join secure/node1.yml late=10.1.0.2"))
+        assertThat(generate(0, "new --no-tls --join secure/node1.yml late=10.1.0.2"))
                 .contains("no certificate was written", "/etc/tamada/node.crt");
         assertThat(folder.resolve("new").toFile().list()).containsExactly("late.yml");
     }
@@ -247,7 +247,7 @@ class GenerateMembersTest {
     void anExistingAuthorityIsNotOverwritten() throws Exception {
         Path key = Files.writeString(folder.resolve("ca.key"), "in use");
 
-        assertThat(generate(1, ". --tls 10.1.0.1")).contains("ca.key exists");
+        assertThat(generate(1, ". 10.1.0.1")).contains("ca.key exists");
         assertThat(folder.toFile().list()).containsExactly("ca.key");
         assertThat(key).hasContent("in use");
     }
@@ -262,7 +262,7 @@ class GenerateMembersTest {
         Files.setPosixFilePermissions(openssl, PosixFilePermissions.fromString("rwx------"));
         environment.put("PATH", machine + File.pathSeparator + System.getenv("PATH"));
 
-        generate(143, "a --tls 10.1.0.1");
+        generate(143, "a 10.1.0.1");
 
         assertThat(folder).isEmptyDirectory();
     }
@@ -278,14 +278,14 @@ class GenerateMembersTest {
         environment.put("PATH", programs.toString());
         environment.put("JAVA_HOME", System.getProperty("java.home"));
 
-        assertThat(generate(1, "a --tls 10.1.0.1")).contains("openssl could not be started");
+        assertThat(generate(1, "a 10.1.0.1")).contains("openssl could not be started");
         assertThat(folder).isEmptyDirectory();
     }
 
     @ParameterizedTest
     @CsvSource({
         "1, a pg-1=10.1.0.1 pg_1=10.1.0.2, replication slot pg_1",
-        "1, a --tls ca=10.1.0.1, files of the CA",
+        "1, a ca=10.1.0.1, files of the CA",
         "2, 10.1.0.1 10.1.0.2, a directory",
         "1, a 10.1.0.1:5432, without a port",
         "1, a 10.1.0.1 10.1.0.1, twice",

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster from the files of `tamada --generate-members --tls`.
+/// A cluster from the files of `tamada --generate-members`.
 @Tag("integration")
 class GeneratedClusterTest {
 

@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// A host with the files of `--generate-members --tls`. A directory stands for its `/etc/tamada`
-/// and its data, and it resolves `db1` to 127.0.1.1, as Debian resolves a host's own name.
+/// A host with the files of `--generate-members`. A directory stands for its `/etc/tamada` and its
+/// data, and it resolves `db1` to 127.0.1.1, as Debian resolves a host's own name.
 final class GeneratedHost implements AutoCloseable {
 
     /// All hosts of a cluster use these, each at its own address.
@@ -69,7 +69,7 @@ final class GeneratedHost implements AutoCloseable {
     /// Returns the directory with the generated files.
     static Path generate(Path folder, String... hosts) throws IOException, InterruptedException {
         new Shell(folder, environment(folder))
-                .run(Programs.agent(), "--generate-members", "members", "--tls", List.of(hosts));
+                .run(Programs.agent(), "--generate-members", "members", List.of(hosts));
         return folder.resolve("members");
     }
 

@@ -60,7 +60,7 @@ public record MemberCertificates(TimeSource time) {
         for (Path file : List.of(authority.certificate(), authority.key())) {
             if (!Files.isReadable(file)) {
                 throw new IllegalArgumentException(
-                        "cannot read %s; put the cluster's ca.crt and ca.key into %s, or omit --tls and get the certificate from your own CA"
+                        "cannot read %s; put the cluster's ca.crt and ca.key into %s, or use --no-tls and get the certificate from your own CA"
                                 .formatted(file, directory));
             }
         }

@@ -5,9 +5,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.pg.hba.HbaRules;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.security.SecureRandom;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Derives the configurations of members from a sample, or from another member's.
 public final class MemberFiles {
-    private static final SecureRandom RANDOM = new SecureRandom();
     private static final String SAMPLE_NETWORK = "10.0.0.0/24";
 
     /// The listen addresses that are the same on every host.
@@ -224,15 +221,8 @@ public final class MemberFiles {
         filled.replaceAll((key, value) ->
                 value instanceof Map<?, ?>
                         ? withPasswords(section.section(key)).root()
-                        : key.equals("password") ? password() : value);
+                        : key.equals("password") ? Template.password() : value);
         return ConfigDocument.of(filled);
-    }
-
-    /// Starts with a letter, so that no reader takes it for a number.
-    private static String password() {
-        byte[] bytes = new byte[20];
-        RANDOM.nextBytes(bytes);
-        return "p" + HexFormat.of().formatHex(bytes);
     }
 
     private static ConfigDocument with(

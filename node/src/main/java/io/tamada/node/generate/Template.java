@@ -2,8 +2,11 @@ package io.tamada.node.generate;
 
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;
+import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +18,8 @@ final class Template {
 
     /// The placeholder for a value that the user must fill in. It fails validation.
     static final String UNFILLED = "#FIXME";
+
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     private Template() {}
 
@@ -34,7 +39,13 @@ final class Template {
                 "name",
                 own.host(),
                 "restapi",
-                map("listen", rest, "connect_address", rest),
+                map(
+                        "listen",
+                        rest,
+                        "connect_address",
+                        rest,
+                        "authentication",
+                        map("username", "operator", "password", password())),
                 "log",
                 map(
                         "type",
@@ -47,6 +58,13 @@ final class Template {
                         "%(asctime)s %(levelname)s: %(message)s",
                         "max_queue_size",
                         1000));
+    }
+
+    /// Returns a new password. It starts with a letter, so that no reader takes it for a number.
+    static String password() {
+        byte[] bytes = new byte[20];
+        RANDOM.nextBytes(bytes);
+        return "p" + HexFormat.of().formatHex(bytes);
     }
 
     static Map<String, @Nullable Object> tags() {
@@ -65,6 +83,9 @@ final class Template {
 
     static Map<String, @Nullable Object> dynamic(
             Map<String, @Nullable Object> parameters, boolean rewind) {
+        // Synchronous mode would replace the standbys that a running server already waits for.
+        boolean synchronous =
+                String.valueOf(parameters.getOrDefault("synchronous_standby_names", "")).isBlank();
         return map(
                 "ttl",
                 30,
@@ -72,6 +93,8 @@ final class Template {
                 10,
                 "retry_timeout",
                 10,
+                "synchronous_mode",
+                synchronous,
                 "postgresql",
                 map("use_pg_rewind", rewind, "use_slots", true, "parameters", parameters));
     }
@@ -98,6 +121,12 @@ final class Template {
 
     private static Map<String, @Nullable Object> empty(DcsProvider provider) {
         StoreUrl url = provider.url().orElseThrow();
-        return map(provider.section(), map(url.key(), url.list() ? List.of(UNFILLED) : UNFILLED));
+        Map<String, @Nullable Object> section =
+                map(url.key(), url.list() ? List.of(UNFILLED) : UNFILLED);
+        provider.settings().stream()
+                .map(StoreSetting::name)
+                .filter(List.of("username", "password")::contains)
+                .forEach(credential -> section.put(credential, UNFILLED));
+        return map(provider.section(), section);
     }
 }
