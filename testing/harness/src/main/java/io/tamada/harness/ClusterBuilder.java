@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,7 @@ public final class ClusterBuilder {
     private final Map<String, String> environment = new HashMap<>();
     private Path postgres;
     private ConfigDocument settings = YamlText.parse(DEFAULTS);
+    private IntFunction<ConfigDocument> files = _ -> ConfigDocument.EMPTY;
     private List<Host> hosts = Collections.nCopies(3, Host.LOOPBACK);
     private String prefix = Cluster.NAME_PREFIX;
     private String volume = "";
@@ -147,6 +149,14 @@ public final class ClusterBuilder {
         return this;
     }
 
+    /// Replaces the defaults, and all settings so far, by a file for each member's index. Only its
+    /// name, addresses and paths are changed; its passwords must be those of [Account].
+    public ClusterBuilder files(IntFunction<ConfigDocument> byMember) {
+        files = byMember;
+        settings = ConfigDocument.EMPTY;
+        return this;
+    }
+
     /// Merges YAML into every member's configuration file; null deletes a key.
     public ClusterBuilder settings(String yaml) {
         settings = settings.patched(YamlText.parse(yaml));
@@ -203,7 +213,8 @@ public final class ClusterBuilder {
             Member member = new Member(name, own, disk, host, FreePorts.next(), port, software);
             member.environment().putAll(environment);
             member.save(
-                    ownSettings(member)
+                    files.apply(members.size())
+                            .patched(ownSettings(member))
                             .patched(YamlText.parse(used.section(members.size(), disk)))
                             .patched(settings));
             members.add(member);
