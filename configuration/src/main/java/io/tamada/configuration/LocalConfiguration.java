@@ -3,6 +3,7 @@ package io.tamada.configuration;
 import io.tamada.configuration.launch.BackendJars;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.StoreSetting;
+import io.tamada.ha.limits.ReplicationChoice;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Tags;
@@ -225,17 +226,9 @@ public final class LocalConfiguration {
             // Data lost in one Citus group would leave it inconsistent with the other groups.
             return first.with(mode, "quorum");
         }
-        boolean acceptsLoss = first.at(DynamicKeys.MAXIMUM_LAG_ON_FAILOVER.name()) != null;
-        // Synchronous mode would replace the standbys that the user has named.
-        return acceptsLoss || namesStandbys(first) || namesStandbys(document())
+        return ReplicationChoice.isMadeIn(first) || ReplicationChoice.namesStandbys(document())
                 ? first
                 : first.with(mode, true);
-    }
-
-    private static boolean namesStandbys(ConfigDocument layer) {
-        return layer.at("postgresql", "parameters", "synchronous_standby_names")
-                        instanceof String names
-                && !names.isBlank();
     }
 
     /// Returns a dynamic configuration with the effective values of its `postgresql` section.

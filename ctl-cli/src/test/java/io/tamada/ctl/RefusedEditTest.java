@@ -60,6 +60,18 @@ class RefusedEditTest {
     }
 
     @Test
+    void aReplacementTurnsOffSynchronousModeOnlyIfItSaysSo() {
+        bench.key("config", "{\"synchronous_mode\": true}");
+        String replace = "edit-config --force --replace -";
+
+        assertThat(bench.run(replace, "ttl: 40").err()).contains("has no synchronous_mode");
+        assertThat(bench.valueOf("config")).doesNotContain("ttl");
+
+        assertThat(bench.run(replace, "{ttl: 40, synchronous_mode: false}").code()).isZero();
+        assertThat(bench.run(replace, "ttl: 50").code()).isZero();
+    }
+
+    @Test
     void aProgramCannotEmptyTheConfiguration() {
         try (ClusterClient client = bench.client()) {
             assertThat(client.checkConfig(_ -> ConfigDocument.EMPTY).isAcceptable()).isFalse();

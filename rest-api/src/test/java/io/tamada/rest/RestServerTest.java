@@ -384,6 +384,14 @@ class RestServerTest {
     }
 
     @Test
+    void putDoesNotTurnOffSynchronousModeByOmission() throws Exception {
+        RawHttp.send(address, "PUT", "/config", "{\"synchronous_mode\": true}");
+        assertThat(RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}").status())
+                .isEqualTo(400);
+        assertThat(RawHttp.get(address, "/config").body()).contains("synchronous_mode");
+    }
+
+    @Test
     void putReplaces() throws Exception {
         Answer answer =
                 RawHttp.send(address, "PUT", "/config", "{\"a\": [1, 2.5, null, \"\u00e9\"]}");

@@ -222,9 +222,9 @@ final class EditConfigCommand extends CtlCommand {
 
     /// Refuses an empty replacement before further options add to it.
     private static ConfigDocument replacing(ConfigDocument before, ConfigDocument replacement) {
-        String empty = EmptyConfig.objection(before, replacement);
-        if (empty != null) {
-            throw new CtlError(empty);
+        String objection = EmptyConfig.objectionToFile(before, replacement);
+        if (objection != null) {
+            throw new CtlError(objection);
         }
         return replacement;
     }

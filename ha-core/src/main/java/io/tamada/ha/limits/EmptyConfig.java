@@ -13,8 +13,14 @@ public final class EmptyConfig {
     /// values and empty sections are no settings.
     public static @Nullable String objection(ConfigDocument before, ConfigDocument after) {
         return hasSettings(before) && !hasSettings(after)
-                ? "The new configuration is empty, which would reset every setting, including synchronous mode and archiving. If you intend that, keep one setting, such as ttl"
+                ? "The new configuration is empty, which would reset every setting, including synchronous mode and archiving. If you intend that, keep one setting, such as synchronous_mode"
                 : null;
+    }
+
+    /// The same for a whole file, which must not turn off synchronous mode by omission either.
+    public static @Nullable String objectionToFile(ConfigDocument before, ConfigDocument file) {
+        String empty = objection(before, file);
+        return empty != null ? empty : ReplicationChoice.objection(before, file);
     }
 
     private static boolean hasSettings(ConfigDocument config) {

@@ -149,10 +149,12 @@ public final class ConfigEndpoint {
 
     private Response replace(Request request, ClusterView view, ConfigDocument wanted)
             throws InterruptedException {
-        String empty =
-                view.config() == null ? null : EmptyConfig.objection(view.config().value(), wanted);
-        if (empty != null) {
-            return Response.text(400, empty);
+        String objection =
+                view.config() == null
+                        ? null
+                        : EmptyConfig.objectionToFile(view.config().value(), wanted);
+        if (objection != null) {
+            return Response.text(400, objection);
         }
         Response precheck = precheck(request, view, wanted);
         if (precheck != null) {

@@ -1,0 +1,39 @@
+package io.tamada.ha.limits;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.ReplicationMode;
+import io.tamada.ha.settings.DynamicKeys;
+import org.jspecify.annotations.Nullable;
+
+/// In the DCS, an absent `synchronous_mode` means off. In a user's file it is no request to lose
+/// commits, so it makes no cluster asynchronous.
+public final class ReplicationChoice {
+    private ReplicationChoice() {}
+
+    /// Whether a dynamic configuration names a mode, accepts a loss, or has synchronous standbys of
+    /// its own.
+    public static boolean isMadeIn(ConfigDocument dynamic) {
+        return dynamic.at(DynamicKeys.SYNCHRONOUS_MODE.name()) != null
+                || dynamic.at(DynamicKeys.MAXIMUM_LAG_ON_FAILOVER.name()) != null
+                || namesStandbys(dynamic);
+    }
+
+    /// Whether a dynamic or local configuration sets `synchronous_standby_names`, which a
+    /// synchronous mode would replace.
+    public static boolean namesStandbys(ConfigDocument layer) {
+        return layer.at("postgresql", "parameters", "synchronous_standby_names")
+                        instanceof String names
+                && !names.isBlank();
+    }
+
+    /// Returns why a file may not replace the whole configuration; null if it may.
+    static @Nullable String objection(ConfigDocument before, ConfigDocument replacement) {
+        // A standby cluster keeps its mode for the time after its promotion.
+        ReplicationMode mode =
+                ClusterSettings.of(before.with("standby_cluster", null)).replication();
+        return mode instanceof ReplicationMode.Asynchronous || isMadeIn(replacement)
+                ? null
+                : "The new configuration has no synchronous_mode, which would turn synchronous replication off. Add that setting, with the value false if you intend that";
+    }
+}
