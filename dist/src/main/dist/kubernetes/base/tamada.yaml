@@ -1,26 +1,35 @@
-# A cluster named `demo`: three members, their RBAC rules, and two Services for clients. Change the passwords,
-# then run:
+# A cluster named `demo`: three members, their RBAC rules, and two Services for clients. Create the Secret
+# demo-passwords with the keys superuser, replication and rest, then run:
 #   kubectl apply -f tamada.yaml
 # To rename the cluster: sed 's/demo/orders/g' tamada.yaml. This directory is also a kustomize base.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: tamada
+  name: demo-member
 ---
-# The permissions that a member needs.
+# The permissions that a member needs. It can change only the objects of its own cluster.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: tamada
+  name: demo-member
 rules:
   # The cluster configuration and state, and the address of the primary. Only `tamadactl remove` needs delete.
   - apiGroups: ['']
     resources: [endpoints]
-    verbs: [create, get, list, watch, patch, delete]
-  # The status and role that each member publishes.
+    verbs: [get, patch, delete]
+    resourceNames: [demo, demo-config, demo-sync, demo-failover]
+  # Kubernetes cannot limit these verbs to names.
+  - apiGroups: ['']
+    resources: [endpoints]
+    verbs: [create, list, watch]
+  # The status and role that each member publishes. Add names for more than ten members.
   - apiGroups: ['']
     resources: [pods]
-    verbs: [get, list, watch, patch]
+    verbs: [get, patch]
+    resourceNames: [demo-0, demo-1, demo-2, demo-3, demo-4, demo-5, demo-6, demo-7, demo-8, demo-9]
+  - apiGroups: ['']
+    resources: [pods]
+    verbs: [list, watch]
   # The headless Service demo-config, which helps to keep Kubernetes from deleting the Endpoints of that name.
   - apiGroups: ['']
     resources: [services]
@@ -29,14 +38,14 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: tamada
+  name: demo-member
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: tamada
+  name: demo-member
 subjects:
   - kind: ServiceAccount
-    name: tamada
+    name: demo-member
 ---
 # The primary. The leader writes its address to the Endpoints of this Service.
 apiVersion: v1
@@ -91,17 +100,19 @@ data:
       ports: [{name: postgresql, port: 5432}]
     bootstrap:
       dcs:
+        # A failover loses no acknowledged commit.
+        synchronous_mode: true
         # Keeps the primary writable during an outage of the Kubernetes API, if all members acknowledge it.
         failsafe_mode: true
         postgresql:
           use_pg_rewind: true
-      initdb: [data-checksums, {encoding: UTF8}]
+      initdb: [{encoding: UTF8}]
     postgresql:
       listen: '*:5432'
       data_dir: /var/lib/postgresql/data/cluster
       pgpass: /tmp/pgpass
       pg_hba:
-        - local all all trust
+        - local all all peer
         - host replication replicator all scram-sha-256
         - host all all all scram-sha-256
       authentication:
@@ -123,7 +134,7 @@ spec:
     metadata:
       labels: {application: tamada, cluster-name: demo}
     spec:
-      serviceAccountName: tamada
+      serviceAccountName: demo-member
       # Allows time to hand over leadership and shut down PostgreSQL cleanly.
       terminationGracePeriodSeconds: 120
       securityContext:

@@ -112,7 +112,12 @@ class KubernetesManifestTest {
                                         Files.createDirectory(folder.resolve("kubernetes"))))
                         .start();
         server.kubectl("", "create", "namespace", NAMESPACE);
-        server.kubectl(Files.readString(MANIFEST), "apply", "-n", NAMESPACE, "-f", "-");
+        // The harness has its own names for the service account and the members.
+        String manifest =
+                Files.readString(MANIFEST)
+                        .replaceAll("demo-member\\b", "tamada")
+                        .replaceAll("demo-(\\d)", "pg$1");
+        server.kubectl(manifest, "apply", "-n", NAMESPACE, "-f", "-");
     }
 
     private JsonTree applied(String object) throws IOException, InterruptedException {

@@ -277,12 +277,14 @@ public final class KubernetesServer implements AutoCloseable {
         allow(name, role);
     }
 
-    /// Extracts the Role from several manifests.
+    /// Extracts the Role from the shipped manifests, for a cluster and pods of any name.
     public static String role(String manifests) {
         return Stream.of(manifests.split("\n---\n"))
                 .filter(manifest -> manifest.contains("\nkind: Role\n"))
                 .findFirst()
-                .orElseThrow();
+                .orElseThrow()
+                .replace("demo-member", "tamada")
+                .replaceAll("\n *resourceNames: .*", "");
     }
 
     /// Grants this role to a service account that has none.

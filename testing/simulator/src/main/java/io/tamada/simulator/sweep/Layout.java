@@ -22,7 +22,7 @@ enum Layout {
 
     /// The samples for etcd, Consul and ZooKeeper.
     EXTERNAL_DCS(3, Map.of("synchronous_mode", "quorum")),
-    KUBERNETES(3, Map.of("failsafe_mode", true)),
+    KUBERNETES(3, Map.of("synchronous_mode", true, "failsafe_mode", true)),
 
     /// The three-member sample, with one member that must not be promoted.
     NOFAILOVER(3, THREE_MEMBERS.settings),
