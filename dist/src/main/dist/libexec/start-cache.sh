@@ -54,7 +54,7 @@ leave_cache() {
     making=$cache.making
     # An attempt that is older than ten minutes was abandoned.
     [ ! -e "$making" ] || find "$making" -maxdepth 0 -mmin +10 -exec rm -rf {} +
-    mkdir -p "$folder" 2>/dev/null && mkdir "$making" 2>/dev/null || return 0
+    (umask 077 && mkdir -p "$folder") 2>/dev/null && mkdir -m 700 "$making" 2>/dev/null || return 0
     (
         trap '' HUP INT
         waited=0

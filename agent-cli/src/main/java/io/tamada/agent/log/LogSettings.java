@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param fields for JSON lines, the output name of each field
 /// @param dateFormat a strftime pattern; null for the default format with milliseconds
 /// @param directory the directory of the log file; null for stderr
-/// @param mode the permissions of the log file; -1 to use the umask
+/// @param mode the permissions of the log file; -1 for the default
 /// @param loggers the levels by logger name
 public record LogSettings(
         boolean json,

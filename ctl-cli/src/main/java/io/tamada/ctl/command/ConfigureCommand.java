@@ -6,9 +6,12 @@ import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +98,12 @@ final class ConfigureCommand extends CtlCommand {
         try {
             Path directory = file.toAbsolutePath().getParent();
             if (directory != null) {
-                Files.createDirectories(directory);
+                DurableFiles.createDirectories(directory);
+            }
+            if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
+                // The address of the DCS may contain a password, and the user may add others.
+                Files.createFile(
+                        file, PosixFilePermissions.asFileAttribute(DurableFiles.OWNER_ONLY));
             }
             Files.write(file, List.of(text.stripTrailing()));
         } catch (IOException e) {

@@ -17,6 +17,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -50,6 +51,7 @@ final class RaftDirectory implements AutoCloseable {
                 dataDir.resolve("raft-" + self.host().replace(':', '_') + "_" + self.port());
         try {
             DurableFiles.createDirectories(directory);
+            closeToOthers(directory);
             RaftDirectory opened = new RaftDirectory(directory, locked(directory));
             try {
                 opened.checkFormat();
@@ -72,6 +74,16 @@ final class RaftDirectory implements AutoCloseable {
                             + e
                             + "); set raft.data_dir to a directory that this user can write to",
                     e);
+        }
+    }
+
+    /// The library creates its files with the umask, so the directory is their only protection. One
+    /// that was copied or restored may have a wider mode.
+    private static void closeToOthers(Path directory) {
+        try {
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        } catch (IOException _) {
+            // It belongs to another user, or its file system has no permissions.
         }
     }
 

@@ -8,6 +8,7 @@ import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupId;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,20 @@ class RaftDirectoryTest {
             assertThat(aside.resolve("snapshot").resolve("snapshot_10")).isDirectory();
             assertThat(folder.snapshot()).doesNotExist();
         }
+    }
+
+    @Test
+    void aDirectoryThatOthersCanReadIsClosedToThem() throws Exception {
+        Path directory;
+        try (RaftDirectory folder = RaftDirectory.open(base, SELF)) {
+            directory = folder.meta().resolveSibling(".");
+        }
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        RaftDirectory.open(base, SELF).close();
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
+                .isEqualTo("rwx------");
     }
 
     @Test

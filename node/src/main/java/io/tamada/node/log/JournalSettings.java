@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// inside that directory, which is copied to other members and must be empty for a clone.
 ///
 /// @param chosen whether the user has named the directory, and so expects a file there
-/// @param mode the file permissions; -1 to use the umask
+/// @param mode the file permissions; -1 for the default of [RotatingFile]
 /// @param fileNum the number of rotated files to keep
 /// @param observations whether to also write the input of each decision
 public record JournalSettings(

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// so on. Files beyond the number to keep are deleted.
 public final class RotatingFile implements LogSink {
 
+    private static final int DEFAULT_MODE = 0640;
+
     private final Path file;
     private final long bytesMax;
     private final int keep;
@@ -29,7 +31,8 @@ public final class RotatingFile implements LogSink {
     /// Opens the file for appending.
     ///
     /// @param bytesMax 0 to disable rotation
-    /// @param mode the permissions as in `chmod`; -1 to use the umask
+    /// @param mode the permissions as in `chmod`; -1 for 0640 less the umask, where an existing
+    ///   file keeps its own
     /// @throws IOException if the file cannot be written
     public RotatingFile(Path file, long bytesMax, int keep, int mode) throws IOException {
         this.file = file;
@@ -40,9 +43,7 @@ public final class RotatingFile implements LogSink {
     }
 
     private OutputStream open() throws IOException {
-        if (mode >= 0) {
-            create();
-        }
+        create();
         OutputStream opened =
                 Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         try {
@@ -60,7 +61,10 @@ public final class RotatingFile implements LogSink {
     /// A new file has its mode from the start, because whoever opens it can read all that follows.
     private void create() throws IOException {
         try {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(permissions(mode)));
+            Files.createFile(
+                    file,
+                    PosixFilePermissions.asFileAttribute(
+                            permissions(mode < 0 ? DEFAULT_MODE : mode)));
         } catch (FileAlreadyExistsException _) {
             // It is continued.
         }

@@ -206,7 +206,7 @@ public final class DataRemoval {
     public static void moveTree(Path from, Path to) throws IOException {
         if (Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS)
                 && (Files.exists(to) || !isSameDevice(from, to.getParent()))) {
-            Files.createDirectories(to);
+            DurableFiles.createDirectories(to, Files.getPosixFilePermissions(from));
             DataDirectory.each(from, entry -> moveTree(entry, to.resolve(entry.getFileName())));
             Files.delete(from);
         } else {
