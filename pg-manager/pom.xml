@@ -18,7 +18,7 @@
     <module.name>io.tamada.pg</module.name>
     <!-- Two test JVMs, because much of the build waits for this module. -->
     <tests.forks>2</tests.forks>
-    <!-- Set to true if there is no C compiler. The agent then warns that it has no lease guard. -->
+    <!-- Set to true if there is no C compiler. On Linux the agent then needs a watchdog or `lease_guard: off`. -->
     <lease-guard.skip>false</lease-guard.skip>
   </properties>
 

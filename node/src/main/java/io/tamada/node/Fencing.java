@@ -1,5 +1,6 @@
 package io.tamada.node;
 
+import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterSettings;
@@ -8,6 +9,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.node.doctor.FencingCheck;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.pg.guard.MachineWatchdog;
@@ -15,6 +17,7 @@ import io.tamada.pg.guard.WatchdogSettings;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The configured lease guard and watchdog, which stop PostgreSQL or reset the host when the agent
@@ -23,21 +26,30 @@ final class Fencing {
 
     private final LeaseGuard guard;
     private final MachineWatchdog watchdog;
+    private volatile LocalConfiguration applied;
 
-    private Fencing(LeaseGuard guard, MachineWatchdog watchdog) {
+    private Fencing(LeaseGuard guard, MachineWatchdog watchdog, LocalConfiguration applied) {
+        this.applied = applied;
         this.guard = guard;
         this.watchdog = watchdog;
     }
 
     /// Starts the lease guard and sets up the watchdog.
+    ///
+    /// @throws NodeException if neither is available, and the guard is not turned off
     static Fencing start(LocalConfiguration local, PostgresSettings postgres, TimeSource time)
-            throws InterruptedException {
+            throws NodeException, InterruptedException {
         MachineWatchdog watchdog =
                 new MachineWatchdog(watchdogSettings(local), postgres.dataDir(), time);
         LeaseGuard guard =
                 LeaseGuard.start(
                         guardMode(local), postgres.dataDir(), postgres.serverProgram(), time);
-        Fencing fencing = new Fencing(guard, watchdog);
+        Fencing fencing = new Fencing(guard, watchdog, local);
+        Optional<Finding> refusal = FencingCheck.refusal(local, guard.failure());
+        if (refusal.isPresent()) {
+            fencing.asOne().close();
+            throw new NodeException(refusal.get().toString());
+        }
         fencing.reload(local);
         return fencing;
     }
@@ -51,9 +63,13 @@ final class Fencing {
         return watchdog.obstacle(watchdogSettings(local), cluster.timings().ttl());
     }
 
-    /// Refuses a configuration that could leave nobody able to lead. While another member leads,
-    /// this one may become unable to, and reports that.
+    /// Refuses a configuration that takes away the only fencing, or could leave nobody able to
+    /// lead. While another member leads, this one may become unable to, and reports that.
     void checkReload(LocalConfiguration local, HaStatus status) throws IOException {
+        Optional<Finding> refusal = FencingCheck.refusal(local, guard.failure());
+        if (refusal.isPresent() && FencingCheck.refusal(applied, guard.failure()).isEmpty()) {
+            throw new IOException(refusal.get().toString());
+        }
         ClusterView view = status.view();
         MemberName leader = view == null ? null : view.leaderName();
         if (leader != null && !leader.equals(status.member().name())) {
@@ -67,6 +83,7 @@ final class Fencing {
 
     /// Applies the watchdog settings of a reloaded configuration.
     void reload(LocalConfiguration local) {
+        applied = local;
         watchdog.configure(local.document().section("watchdog"));
     }
 

@@ -7,6 +7,7 @@ import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.node.doctor.DiagnosticContext;
 import io.tamada.node.doctor.Doctor;
+import io.tamada.node.doctor.FencingCheck;
 import io.tamada.node.doctor.LinuxMachine;
 import io.tamada.node.doctor.Machine;
 import io.tamada.node.log.Redactor;
@@ -45,6 +46,9 @@ public final class NodeChecks {
                         found -> untilCreated(configuration, found));
         if (findings.stream().noneMatch(found -> found.severity() == Finding.Severity.REFUSED)) {
             findings.addAll(Doctor.notices(configuration));
+        }
+        if (!configuration.isRefused()) {
+            FencingCheck.beforeStart(configuration, new LinuxMachine()).ifPresent(findings::add);
         }
         return findings;
     }
@@ -139,7 +143,6 @@ public final class NodeChecks {
         }
         List<Finding> findings = findings(configuration, environment, false, found -> found);
         OpenPorts.restApi(configuration).ifPresent(findings::add);
-        OpenPorts.store(configuration).ifPresent(findings::add);
         List<Finding> ports = new Preflight(configuration, environment).ports();
         // A running agent uses the ports itself.
         if (!ports.isEmpty() && !OwnAgent.isRunning(configuration, time)) {

@@ -34,19 +34,6 @@ final class OpenPorts {
                                 + " address; set restapi.authentication or restapi.verify_client");
     }
 
-    /// Returns a warning if the embedded DCS requires neither a password nor a certificate.
-    static Optional<Finding> store(LocalConfiguration local) {
-        String section = local.storeSection();
-        if (text(local, section, "password") != null || text(local, section, "certfile") != null) {
-            return Optional.empty();
-        }
-        String warning =
-                "the DCS accepts commands without authentication on a non-loopback address; set "
-                        + section
-                        + ".password on all members";
-        return local.storeListenSetting().flatMap(key -> exposed(local, section, key, warning));
-    }
-
     private static Optional<Finding> exposed(
             LocalConfiguration local, String section, String key, String warning) {
         return Optional.ofNullable(text(local, section, key))

@@ -90,7 +90,7 @@ class DoctorTest {
     @Test
     void theCodeTellsWarningsFromProblems() throws IOException {
         Practice warned = new Practice(directory.resolve("warned"));
-        warned.guarded = false;
+        warned.yaml += "lease_guard: off\nwatchdog: {mode: off}\n";
         warned.examine();
         assertThat(warned.code).isEqualTo(3);
         Practice refused = new Practice(directory.resolve("refused"));
@@ -180,7 +180,7 @@ class DoctorTest {
                 "wal_log_hints is off",
                 practice -> {
                     practice.edit("{max_connections: 100}", "{wal_log_hints: off}");
-                    practice.edit("  initdb: [data-checksums]\n", "");
+                    practice.edit("[data-checksums]", "[no-data-checksums]");
                 });
         fault("bootstrap.own.command is not set", edit("  initdb:", "  method: own\n  initdb:"));
         fault(
@@ -205,12 +205,17 @@ class DoctorTest {
         fault(
                 "does not exist, why=the member runs without a watchdog",
                 p -> p.yaml += "watchdog: {device: /dev/none-such}\n");
-        fault("lease-guard executable is missing", p -> p.guarded = false);
+        fault(
+                "why=the agent does not start",
+                practice -> {
+                    practice.guarded = false;
+                    practice.yaml += "watchdog: {mode: off}\n";
+                });
         fault(
                 "with lease_guard: required",
                 practice -> {
                     practice.guarded = false;
-                    practice.yaml += "lease_guard: required\n";
+                    practice.yaml += "lease_guard: required\nwatchdog: {device: /dev/null}\n";
                 });
         fault("log.dir", p -> p.yaml += "log: {dir: " + p.home + "/logs}\n");
         fault("pgpass is not writable", edit("/pgpass", "/none-such/pgpass"));

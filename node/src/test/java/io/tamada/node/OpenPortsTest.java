@@ -3,6 +3,7 @@ package io.tamada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.configuration.ConfigurationReader;
+import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.testkit.ShelfConfiguration;
@@ -52,11 +53,20 @@ class OpenPortsTest {
                 "self_addr: '10.0.0.1:1'                            | true",
                 "self_addr: '127.0.0.1:1', bind_addr: '0.0.0.0:1'   | true",
                 "self_addr: '10.0.0.1:1', password: p               | false",
+                "self_addr: '10.0.0.1:1', password: ''              | true",
+                "self_addr: '10.0.0.1:1', alternate_password: p     | true",
+                "self_addr: 'db1:1'                                 | true",
+                "self_addr: 'localhost:1'                           | false",
+                "self_addr: '[::1]:1'                               | false",
                 "self_addr: '127.0.0.1:1'                           | false",
                 "partner_addrs: ['10.0.0.1:1']                      | false"
             })
-    void theRaftPort(String section, boolean open) {
-        assertThat(OpenPorts.store(read("raft: {" + section + "}")).isPresent()).isEqualTo(open);
+    void anOpenRaftPortIsRefused(String section, boolean open) {
+        assertThat(
+                        read("raft: {" + section + "}").findings().stream()
+                                .filter(found -> found.severity() == Finding.Severity.REFUSED)
+                                .anyMatch(found -> found.path().equals("raft.password")))
+                .isEqualTo(open);
     }
 
     @Test

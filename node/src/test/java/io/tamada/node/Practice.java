@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.jspecify.annotations.Nullable;
 
 /// A machine with a configuration with which nothing is wrong, until a test makes it so.
 final class Practice implements Machine {
@@ -193,7 +194,7 @@ final class Practice implements Machine {
     }
 
     @Override
-    public boolean hasLeaseGuard() {
-        return guarded;
+    public @Nullable String leaseGuardFailure(Path dataDir) {
+        return guarded ? null : "it is missing";
     }
 }

@@ -52,7 +52,7 @@ public final class RaftProvider implements DcsProvider {
     @Override
     public List<String> problems(ConfigDocument section) {
         try {
-            RaftSettings.of(section);
+            RaftSettings.of(section).requireProtection();
             return List.of();
         } catch (IllegalArgumentException e) {
             return List.of(Errors.text(e));

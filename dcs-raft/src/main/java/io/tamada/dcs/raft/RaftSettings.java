@@ -1,5 +1,6 @@
 package io.tamada.dcs.raft;
 
+import io.tamada.dcs.identity.HostNames;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupSecret;
 import io.tamada.dcs.raft.wire.Protection;
@@ -224,6 +225,18 @@ record RaftSettings(
     /// TLS is always mutual, so it authenticates peers even without a password.
     boolean authenticatesPeers() {
         return password != null || (tls != null && !tlsOptional);
+    }
+
+    /// Refuses a node that other hosts could use without authentication. A client opens no port.
+    ///
+    /// @throws IllegalArgumentException with the remedy
+    void requireProtection() {
+        if (bind != null && !authenticatesPeers() && !HostNames.isWrittenAsLoopback(bind.host())) {
+            throw new IllegalArgumentException(
+                    "raft.password: is not set, so anyone who reaches "
+                            + bind
+                            + " could change the cluster; set the same password on all nodes, or require TLS. For a running cluster, see \"Add a Raft password\" in docs/security.md");
+        }
     }
 
     /// Reads the certificates.

@@ -49,18 +49,15 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
 
     /// Locks the directory, binds the port and starts the node.
     ///
-    /// @throws IllegalArgumentException if either is unavailable; the message includes the fix
+    /// @throws IllegalArgumentException if either is unavailable, or the port would be unprotected;
+    ///   the message includes the fix
     static RecoveringNode open(
             RaftSettings settings,
             Network network,
             Founding.Quorum quorum,
             String memberKey,
             TimeSource time) {
-        if (!settings.authenticatesPeers()) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "raft.password is not set: anyone who can reach the Raft port can read and change the cluster state");
-        }
+        settings.requireProtection();
         return new RecoveringNode(settings, network, quorum, memberKey, time);
     }
 
@@ -129,6 +126,7 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     @Override
     public synchronized void reload(RaftSettings changed) {
         if (!changed.equals(settings)) {
+            changed.requireProtection();
             node.reload(changed);
             settings = changed;
         }

@@ -49,6 +49,20 @@ class RaftSettingsTest {
     }
 
     @Test
+    void optionalTlsDoesNotProtectAPort() {
+        RaftSettings optional =
+                settings("cafile", "ca.crt", "certfile", "node.crt", "tls_optional", true);
+
+        assertThatThrownBy(optional::requireProtection).hasMessageContaining("raft.password");
+    }
+
+    @Test
+    void aVoterRefusesAnUnprotectedPort() throws IOException {
+        assertThat(voterSays(written("raft: {self_addr: '127.0.0.1:1', bind_addr: '0.0.0.0:1'}")))
+                .contains("raft.password: is not set");
+    }
+
+    @Test
     void partnersAreAListOrOneLineAndNeverOurselves() {
         List<Address> expected = List.of(new Address("10.0.0.2", 2222), new Address("host", 1));
         assertThat(

@@ -35,6 +35,16 @@ public final class HostNames {
         }
     }
 
+    /// Whether the host is `localhost` or a loopback address. No name is resolved, so the answer is
+    /// the same on every host and at every time.
+    public static boolean isWrittenAsLoopback(String host) {
+        try {
+            return InetAddress.ofLiteral(host).isLoopbackAddress();
+        } catch (IllegalArgumentException _) {
+            return LOCALHOST.matcher(host).matches();
+        }
+    }
+
     /// Whether every address of the host is a loopback address. False if it does not resolve.
     public static boolean isLoopback(String host) {
         try {

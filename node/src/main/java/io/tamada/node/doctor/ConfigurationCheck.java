@@ -2,11 +2,8 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.Finding.Severity;
-import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.Alarm;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /// Adds a reason and a fix to the findings of the validation and the preflight checks.
 final class ConfigurationCheck implements Check {
@@ -15,19 +12,14 @@ final class ConfigurationCheck implements Check {
 
     @Override
     public List<Diagnosis> examine(DiagnosticContext context) {
-        LocalConfiguration local = context.local();
-        Set<String> ports = new HashSet<>(Set.of("restapi.listen"));
-        local.storeListenSetting().ifPresent(key -> ports.add(local.storeSection() + "." + key));
-        return context.findings().stream().map(finding -> explained(finding, ports)).toList();
+        return explained(context.findings());
     }
 
-    /// For a configuration that is too wrong to have its ports checked.
     static List<Diagnosis> explained(List<Finding> findings) {
-        return findings.stream().map(finding -> explained(finding, Set.of())).toList();
+        return findings.stream().map(ConfigurationCheck::explained).toList();
     }
 
-    /// @param ports the settings of the addresses that accept commands
-    private static Diagnosis explained(Finding finding, Set<String> ports) {
+    static Diagnosis explained(Finding finding) {
         String text = finding.toString();
         int cut = text.indexOf("; ", finding.place().toString().length());
         return new Diagnosis(
@@ -36,11 +28,11 @@ final class ConfigurationCheck implements Check {
                         : Alarm.Severity.CRITICAL,
                 NAME,
                 cut < 0 ? text : text.substring(0, cut),
-                why(finding, ports),
+                why(finding),
                 cut < 0 ? "correct the setting" : text.substring(cut + 2));
     }
 
-    private static String why(Finding finding, Set<String> ports) {
+    private static String why(Finding finding) {
         return switch (finding.severity()) {
             case REFUSED -> "the agent does not start with this configuration";
             case INVALID -> "the agent starts, but does not behave as configured";
@@ -48,7 +40,7 @@ final class ConfigurationCheck implements Check {
                     switch (finding.path()) {
                         case "bootstrap.dcs" ->
                                 "the agent adjusts such a value; for example, a leader must have time for two renewal attempts before its lease expires";
-                        case String path when ports.contains(path) ->
+                        case "restapi.listen" ->
                                 "any client that reaches the port can trigger a switchover and change the configuration";
                         default -> "the setting may not have the intended effect";
                     };

@@ -1,5 +1,6 @@
 package io.tamada.node.doctor;
 
+import io.tamada.ha.time.SystemTime;
 import io.tamada.pg.guard.LeaseGuard;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +48,12 @@ public final class LinuxMachine implements Machine {
     }
 
     @Override
-    public boolean hasLeaseGuard() {
-        return LeaseGuard.isInstalled();
+    public @Nullable String leaseGuardFailure(Path dataDir) {
+        try {
+            return LeaseGuard.trial(dataDir, new SystemTime());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.tamada.node.doctor;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /// Information about the host from the operating system.
 public interface Machine {
@@ -15,6 +16,6 @@ public interface Machine {
     /// resources are omitted.
     Map<String, Long> hardLimits();
 
-    /// Whether the `lease-guard` executable is available.
-    boolean hasLeaseGuard();
+    /// Tries the lease guard, and returns why it cannot be started; null if it can.
+    @Nullable String leaseGuardFailure(Path dataDir);
 }

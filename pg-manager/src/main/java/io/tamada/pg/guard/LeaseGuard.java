@@ -5,11 +5,14 @@ import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.OwnUser;
 import io.tamada.pg.process.RuntimeFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Fences PostgreSQL with a small external process that stops the server before the leader lease
@@ -32,6 +35,7 @@ public final class LeaseGuard implements Watchdog {
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(1);
 
     private final Mode mode;
+    private final boolean isTrial;
     private final Path dataDirectory;
     private final String serverProgram;
     private final TimeSource time;
@@ -44,6 +48,7 @@ public final class LeaseGuard implements Watchdog {
     private long expiryNanos;
 
     private volatile String problem = "";
+    private volatile boolean timedOut;
     private volatile @Nullable Process process;
 
     /// Waits for [#process], and ends with it.
@@ -52,8 +57,10 @@ public final class LeaseGuard implements Watchdog {
     private volatile boolean closed;
     private volatile long startedNanos;
 
-    private LeaseGuard(Mode mode, Path dataDirectory, String serverProgram, TimeSource time) {
+    private LeaseGuard(
+            Mode mode, boolean isTrial, Path dataDirectory, String serverProgram, TimeSource time) {
         this.mode = mode;
+        this.isTrial = isTrial;
         this.dataDirectory = dataDirectory;
         this.serverProgram = serverProgram;
         this.time = time;
@@ -66,13 +73,50 @@ public final class LeaseGuard implements Watchdog {
     public static LeaseGuard start(
             Mode mode, Path dataDirectory, String serverProgram, TimeSource time)
             throws InterruptedException {
-        LeaseGuard guard = new LeaseGuard(mode, dataDirectory, serverProgram, time);
+        LeaseGuard guard = new LeaseGuard(mode, false, dataDirectory, serverProgram, time);
         if (mode == Mode.OFF) {
             guard.open();
         } else {
             var _ = guard.ensureRunning();
         }
         return guard;
+    }
+
+    /// Starts and ends a guard that has no server, to find out whether [#start] would succeed. The
+    /// guard of a running agent is not affected.
+    ///
+    /// @return as [#failure]
+    public static @Nullable String trial(Path dataDirectory, TimeSource time)
+            throws InterruptedException {
+        Path unused = Path.of(dataDirectory.toAbsolutePath() + ".trial-" + time.nanos());
+        try (LeaseGuard guard = new LeaseGuard(Mode.ON, true, unused, "postgres", time)) {
+            return guard.ensureRunning() ? foreignFile(dataDirectory) : guard.failure();
+        }
+    }
+
+    /// Only the user of the agent can tell whether the file of an earlier guard is its own.
+    private static @Nullable String foreignFile(Path dataDirectory) {
+        Path path = RuntimeFiles.lease(dataDirectory);
+        try {
+            boolean isAgentUser =
+                    Files.exists(dataDirectory)
+                            ? Files.getAttribute(dataDirectory, "unix:uid").equals(OwnUser.id())
+                            : !OwnUser.isRoot();
+            return isAgentUser
+                            && Files.exists(path, LinkOption.NOFOLLOW_LINKS)
+                            && !(RuntimeFiles.isOwn(path) && Files.isWritable(path))
+                    ? "its state file " + path + " is not a file that this user owns and can write"
+                    : null;
+        } catch (IOException _) {
+            // A stopping agent has removed it.
+            return null;
+        }
+    }
+
+    /// Returns why the guard could not be started. Null if it runs or is off, and after a timeout,
+    /// which shows only that the host is busy.
+    public @Nullable String failure() {
+        return mode == Mode.OFF || timedOut || problem.isEmpty() ? null : problem;
     }
 
     /// Whether the lease guard executable can be found.
@@ -114,6 +158,7 @@ public final class LeaseGuard implements Watchdog {
             if (now != null && now.isAlive()) {
                 return true;
             }
+            timedOut = false;
             if (!closed) {
                 // An earlier attempt may have failed, or the file may have been deleted since.
                 open();
@@ -145,6 +190,7 @@ public final class LeaseGuard implements Watchdog {
                 problem = "";
                 return true;
             } catch (IOException e) {
+                timedOut = e.getCause() instanceof TimeoutException;
                 warn(Errors.text(e));
                 return false;
             }
@@ -182,6 +228,9 @@ public final class LeaseGuard implements Watchdog {
             return;
         }
         problem = reason;
+        if (isTrial) {
+            return;
+        }
         LOG.log(
                 System.Logger.Level.WARNING,
                 "No lease guard: "

@@ -18,6 +18,7 @@ import io.tamada.node.NodeException;
 import io.tamada.node.TamadaNode;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
+import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.testkit.FreePorts;
 import io.tamada.testkit.InMemoryStore;
 import java.nio.file.Path;
@@ -65,6 +66,9 @@ public final class Member {
                         Map.of("name", SCOPE),
                         "restapi",
                         Map.of("listen", rest, "connect_address", rest),
+                        // Tests must also run on a host where the guard cannot.
+                        "lease_guard",
+                        LeaseGuard.isInstalled() ? "on" : "off",
                         "watchdog",
                         Map.of("mode", "off"),
                         "postgresql",
