@@ -126,8 +126,8 @@ class ArchitectureTest {
     private static final List<String> POSTGRES_LAYERS =
             List.of(
                     "process",
-                    "hba",
                     "sql",
+                    "hba",
                     "settings",
                     "storage",
                     "server",

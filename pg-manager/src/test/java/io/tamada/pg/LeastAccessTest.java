@@ -86,6 +86,8 @@ class LeastAccessTest extends ServerFixture {
         made.succeed(new PostgresTask.FinishBootstrap());
 
         assertThat(made.sql("SELECT current_user")).isEqualTo("super");
+        assertThat(made.data().resolve("pg_hba.conf")).content().doesNotContain("temporary");
+        assertThat(made.data().resolve("pg_ident.conf")).content().doesNotContain("temporary");
         assertThat(made.data().resolve("pg_hba.conf")).content().doesNotContain("trust");
         assertThatThrownBy(() -> made.connect(old.settings().server().superuser))
                 .hasMessageContaining("password authentication failed");

@@ -54,6 +54,23 @@ class ServerReadBackTest extends ServerFixture {
     }
 
     @Test
+    void theTrustRulesOfInitdbAreReportedUnlessTheUserHasNamedThem() throws IOException {
+        TestServer server = server("one");
+        server.section.remove("pg_hba");
+        server.bootstrapSection.put("initdb", List.of("auth=trust"));
+        server.restartAgent();
+        server.bootstrap();
+        PostgresInstance named = server.site();
+        String rules = Files.readString(named.files.hba());
+
+        server.bootstrapSection.remove("initdb");
+        assertThat(await(server, server.site(), "local_users_trusted")).contains("pg_hba.conf");
+        assertThat(named.files.hba()).hasContent(rules);
+
+        await(server, named);
+    }
+
+    @Test
     void whatIsWrittenButNotInEffectIsReportedWhileItLasts() throws IOException {
         notInEffect(Map.of());
     }

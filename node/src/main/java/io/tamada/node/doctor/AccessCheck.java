@@ -4,13 +4,16 @@ import io.tamada.configuration.HostPort;
 import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.hba.HbaRules;
+import io.tamada.pg.hba.InitialRules;
 import io.tamada.pg.process.LibpqDefaults;
+import io.tamada.pg.settings.BootstrapSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +73,7 @@ final class AccessCheck implements Check {
                                         "any client that reaches the port can connect without a password",
                                         "restrict the entry to the network of the members, and use the method scram-sha-256")));
         Server own = ServerCheck.own(context);
-        if (own != null && !context.isOn(PostgresKeys.USE_UNIX_SOCKET)) {
+        if (own != null && !source.admitsAgent() && !agentUsesSocket(context)) {
             String host = own.host().equals("localhost") ? "127.0.0.1" : own.host();
             connection(context, source, rules, host, "superuser", Purpose.MANAGE, found);
         }
@@ -87,7 +90,18 @@ final class AccessCheck implements Check {
         return found;
     }
 
-    private record Source(String name, List<String> lines) {}
+    /// @param admitsAgent whether the bootstrap adds the entry that the agent needs
+    private record Source(String name, List<String> lines, boolean admitsAgent) {}
+
+    static boolean agentUsesSocket(DiagnosticContext context) {
+        if (context.isOn(PostgresKeys.USE_UNIX_SOCKET)) {
+            return true;
+        }
+        Source source = source(context);
+        return source != null
+                && context.text("postgresql", "authentication", "superuser", "password") == null
+                && InitialRules.keepAgentOnSocket(source.lines());
+    }
 
     /// Returns the configured entries, else those in the existing file, else those of a new
     /// cluster. Returns null if they cannot be determined.
@@ -96,30 +110,31 @@ final class AccessCheck implements Check {
             return null;
         }
         if (context.postgresql().at("pg_hba") instanceof List<?> list) {
-            return new Source("postgresql.pg_hba", list.stream().map(String::valueOf).toList());
+            return new Source(
+                    "postgresql.pg_hba", list.stream().map(String::valueOf).toList(), false);
         }
         Path file = context.dataDir().resolve("pg_hba.conf");
         if (Files.isReadable(file)) {
             try {
-                return new Source(file.toString(), Files.readAllLines(file));
+                return new Source(file.toString(), Files.readAllLines(file), false);
             } catch (IOException e) {
                 return null;
             }
         }
-        if (!context.local().mayInitialize() || context.text("bootstrap", "method") != null) {
+        BootstrapSettings bootstrap = context.bootstrap();
+        if (bootstrap == null
+                || !context.local().mayInitialize()
+                || context.text("bootstrap", "method") != null) {
             return null;
         }
-        List<String> lines =
-                new ArrayList<>(
-                        List.of(
-                                "host all all 127.0.0.1/32 trust",
-                                "host all all ::1/128 trust",
-                                "host replication all 127.0.0.1/32 trust",
-                                "host replication all ::1/128 trust"));
-        if (context.local().document().at("bootstrap", "pg_hba") instanceof List<?> list) {
-            list.forEach(line -> lines.add(String.valueOf(line)));
+        String method = Objects.requireNonNullElse(bootstrap.authentication("host"), "md5");
+        List<String> lines = new ArrayList<>(bootstrap.hba());
+        for (String database : List.of("all", "replication")) {
+            for (String address : List.of("127.0.0.1/32", "::1/128")) {
+                lines.add(String.join(" ", "host", database, "all", address, method));
+            }
         }
-        return new Source("bootstrap.pg_hba", lines);
+        return new Source("bootstrap.pg_hba", lines, true);
     }
 
     /// Returns the other members' hosts, else this member's address, because all members usually

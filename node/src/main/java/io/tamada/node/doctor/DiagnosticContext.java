@@ -13,6 +13,8 @@ import io.tamada.ha.settings.Key;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.login.Logins;
+import io.tamada.pg.settings.BootstrapSettings;
+import io.tamada.pg.settings.SettingsTree;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
@@ -82,6 +84,16 @@ public record DiagnosticContext(
     /// Returns the name of a setting and the location where it is set.
     String named(String... path) {
         return String.join(".", path) + " (" + local.placeOf(path) + ")";
+    }
+
+    /// Returns null if the section is invalid, which has been reported.
+    @Nullable BootstrapSettings bootstrap() {
+        try {
+            return BootstrapSettings.of(
+                    new SettingsTree("bootstrap", local.document().section("bootstrap")));
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
     }
 
     Path dataDir() {

@@ -4,6 +4,7 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.Values;
 import io.tamada.ha.settings.PostgresKeys;
+import io.tamada.pg.settings.BootstrapSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -71,16 +72,15 @@ final class ReplicationCheck implements Check {
         boolean wanted = context.isOn(PostgresKeys.USE_PG_REWIND);
         Object hints = context.dynamic().at("postgresql", "parameters", "wal_log_hints");
         boolean off = hints != null && !Values.bool(hints).orElse(true);
-        boolean checksums =
-                String.valueOf(context.local().document().at("bootstrap", "initdb"))
-                        .contains("data-checksums");
+        BootstrapSettings bootstrap = context.bootstrap();
+        boolean checksums = bootstrap == null || bootstrap.checksums();
         if (wanted && off && !checksums && !context.hasData()) {
             found.add(
                     Diagnosis.warning(
                             "rewind",
                             "wal_log_hints is off, and the cluster will have no data checksums",
                             "pg_rewind requires one of them, so a former primary must be reinitialized",
-                            "add data-checksums to bootstrap.initdb, or set wal_log_hints to on"));
+                            "do not turn off data checksums in bootstrap.initdb, or set wal_log_hints to on"));
         }
     }
 

@@ -72,7 +72,7 @@ final class ServerCheck implements Check {
 
     /// The running server's socket if the agent uses it, else `own`.
     private static Server forSuperuser(DiagnosticContext context, Server own) {
-        if (!context.isOn(PostgresKeys.USE_UNIX_SOCKET)) {
+        if (!AccessCheck.agentUsesSocket(context)) {
             return own;
         }
         try {

@@ -195,18 +195,16 @@ public final class Bootstrap {
         String problem = Initdb.run(instance, replacement);
         if (problem != null) {
             progress.state(PostgresState.INITDB_FAILED);
-            return problem;
         }
-        appendHba(instance);
-        return null;
+        return problem;
     }
 
-    private static void appendHba(PostgresInstance instance) throws IOException {
-        var parameters = instance.settings.parameters.base();
-        boolean own = parameters != null && parameters.containsKey("hba_file");
-        if (instance.settings.hba.base() == null && !own) {
-            instance.files.appendHba(instance.settings.bootstrap.hba());
-        }
+    /// Whether the configuration replaces the `pg_hba.conf` that the bootstrap creates.
+    static boolean hasOtherRules(ServerSettings settings) {
+        var parameters = settings.parameters.base();
+        List<String> hba = settings.hba.base();
+        return (hba != null && !hba.isEmpty())
+                || (parameters != null && parameters.containsKey("hba_file"));
     }
 
     private static @Nullable String custom(
@@ -242,7 +240,9 @@ public final class Bootstrap {
         instance.files.restoreBackups();
         Files.deleteIfExists(instance.data.file("promote"));
         setDynamicCopyAside(instance);
-        appendHba(instance);
+        if (!hasOtherRules(instance.settings)) {
+            instance.files.appendHba(instance.settings.bootstrap.hba());
+        }
         return null;
     }
 
@@ -311,7 +311,7 @@ public final class Bootstrap {
 
     private static TaskResult.@Nullable Failed postCommand(PostgresInstance instance, String script)
             throws IOException, InterruptedException {
-        ServerAddress address = instance.localAddress(instance.settings.useUnixSocket);
+        ServerAddress address = instance.localAddress(instance.usesSocket());
         try (ToolLogin login =
                 ToolLogin.forScript(
                         instance,

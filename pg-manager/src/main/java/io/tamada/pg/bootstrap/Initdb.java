@@ -1,11 +1,17 @@
 package io.tamada.pg.bootstrap;
 
+import static io.tamada.pg.settings.BootstrapSettings.CHECKSUMS;
+import static io.tamada.pg.settings.BootstrapSettings.NO_CHECKSUMS;
+
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.Credentials;
+import io.tamada.pg.hba.InitialRules;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.settings.ProgramOptions;
+import io.tamada.pg.settings.BootstrapSettings;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.LocalAddress;
 import io.tamada.pg.sql.PgVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,14 +19,19 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs `initdb`.
+/// Runs `initdb`, without its unsafe defaults: `trust` rules, and no data checksums before
+/// PostgreSQL 18.
 final class Initdb {
 
     private static final Set<String> FORBIDDEN =
             Set.of("pgdata", "nosync", "no-sync", "pwfile", "sync-only", "version");
+
+    private static final String MD5 = "md5";
 
     private Initdb() {}
 
@@ -43,18 +54,29 @@ final class Initdb {
         if (superuser.username() != null) {
             argv.add("--username=" + superuser.username());
         }
-        argv.addAll(instance.settings.bootstrap.initdb().arguments(Set.of()));
+        PgVersion version = instance.binaries.version(instance.runner);
+        String method = passwordMethod(instance.settings, version);
+        // The user's options follow, and so take precedence.
+        argv.addAll(List.of("--auth-local=peer", "--auth-host=" + method));
+        BootstrapSettings bootstrap = instance.settings.bootstrap;
+        if (bootstrap.checksums()) {
+            argv.add("--" + CHECKSUMS);
+        } else if (version.atLeast(180_000)) {
+            argv.add("--" + NO_CHECKSUMS);
+        }
+        argv.addAll(bootstrap.initdb().arguments(Set.of(CHECKSUMS, NO_CHECKSUMS)));
         Path password = passwordFile(superuser);
         try {
             if (password != null) {
-                argv.addAll(authentication(instance));
                 argv.add("--pwfile=" + password);
             }
             CommandResult result = replacement.runInside(Command.of(argv));
             if (!result.succeeded()) {
                 replacement.abandon("initdb has failed");
+                return result.problem("initdb");
             }
-            return result.succeeded() ? null : result.problem("initdb");
+            writeRules(instance, method);
+            return null;
         } finally {
             if (password != null) {
                 Files.deleteIfExists(password);
@@ -62,22 +84,37 @@ final class Initdb {
         }
     }
 
-    /// Before PostgreSQL 14 the superuser's password would be stored as MD5, and a `pg_hba` that
-    /// requires SCRAM would reject it.
-    private static List<String> authentication(PostgresInstance instance)
-            throws InterruptedException {
-        PgVersion version = instance.binaries.version(instance.runner);
-        boolean given =
-                instance.settings.bootstrap.initdb().all().stream()
-                        .map(ProgramOptions.Option::name)
-                        .anyMatch(name -> name.startsWith("auth") || name.equals("A"));
-        boolean storesMd5 = version.atLeast(100_000) && !version.atLeast(140_000);
-        return storesMd5
-                        && !given
-                        && instance.settings.hba.base() != null
-                        && instance.settings.requiresScram()
-                ? List.of("--auth=scram-sha-256")
-                : List.of();
+    /// `initdb` also takes from this method how passwords are stored. Before PostgreSQL 14 that is
+    /// otherwise MD5, which a `pg_hba` that requires SCRAM would reject.
+    private static String passwordMethod(ServerSettings settings, PgVersion version) {
+        Map<String, String> parameters = settings.parameters.base();
+        boolean byDefault =
+                version.atLeast(140_000)
+                        && (parameters == null || !parameters.containsKey("password_encryption"));
+        return byDefault || (version.atLeast(100_000) && settings.requiresScram())
+                ? "scram-sha-256"
+                : MD5;
+    }
+
+    private static void writeRules(PostgresInstance instance, String method) throws IOException {
+        ServerSettings settings = instance.settings;
+        if (Bootstrap.hasOtherRules(settings)) {
+            return;
+        }
+        boolean storesMd5 =
+                Stream.of("local", "host")
+                        .anyMatch(type -> MD5.equals(settings.bootstrap.authentication(type)));
+        InitialRules rules =
+                InitialRules.of(
+                        new InitialRules.Agent(
+                                settings.superuser,
+                                settings.database,
+                                settings.useUnixSocket,
+                                LocalAddress.reachable(settings.listen.host()),
+                                storesMd5 ? MD5 : method),
+                        settings.bootstrap.hba(),
+                        Files.readAllLines(instance.data.file("pg_hba.conf")));
+        instance.files.writeInitialRules(rules.hba(), rules.ident());
     }
 
     private static @Nullable Path passwordFile(Credentials superuser) throws IOException {

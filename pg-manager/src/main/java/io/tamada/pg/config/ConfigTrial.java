@@ -153,7 +153,8 @@ final class ConfigTrial {
     /// not.
     private String agentHost(ServerConfig config) {
         String sockets = config.parameters().getOrDefault(SOCKETS, "/").strip();
-        return instance.settings.useUnixSocket && sockets.startsWith("/")
+        return instance.usesSocket(() -> instance.files.effectiveHba(config))
+                        && sockets.startsWith("/")
                 ? sockets
                 : LocalAddress.reachable(instance.settings.listen.host());
     }

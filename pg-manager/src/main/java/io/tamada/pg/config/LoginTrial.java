@@ -53,8 +53,9 @@ final class LoginTrial {
                                     "-D",
                                     directory.toString(),
                                     "-N",
-                                    "-A",
-                                    "trust",
+                                    // Its only socket is in this private directory.
+                                    "--auth-local=trust",
+                                    "--auth-host=reject",
                                     "-U",
                                     USER,
                                     "--locale=C",

@@ -52,6 +52,10 @@ public record HbaRules(List<Rule> rules, List<String> wrong) {
         public String method() {
             return fields.getLast();
         }
+
+        boolean trusts() {
+            return method().equals("trust");
+        }
     }
 
     /// The result of evaluating the entries for a connection, best first.
@@ -203,7 +207,7 @@ public record HbaRules(List<Rule> rules, List<String> wrong) {
     /// Returns the entries that allow connections from any address without a password.
     public List<String> openToAll() {
         return rules.stream()
-                .filter(rule -> rule.method().equals("trust"))
+                .filter(Rule::trusts)
                 .filter(rule -> Network.isEverywhere(rule.fields().get(3)))
                 .map(Rule::line)
                 .toList();

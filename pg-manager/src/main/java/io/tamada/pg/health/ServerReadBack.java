@@ -71,6 +71,7 @@ public final class ServerReadBack {
     private List<String> observed = List.of();
     private volatile List<String> asynchronous = List.of();
     private volatile List<Problem> expiring = List.of();
+    private volatile List<Problem> trusted = List.of();
     private volatile Map<String, Boolean> duties = Map.of();
 
     /// Empty on a primary, and on a standby that replays at once.
@@ -116,6 +117,7 @@ public final class ServerReadBack {
                 subject = null;
                 observed = List.of();
                 expiring = List.of();
+                trusted = List.of();
                 all().forEach(condition -> condition.retainOnly(List.of()));
             }
             return;
@@ -166,6 +168,7 @@ public final class ServerReadBack {
         checks.put("primary_duties", () -> duties = PrimaryDuties.of(instance));
         Map<String, String> errors = new LinkedHashMap<>();
         try {
+            trusted = TrustedLogins.check(instance);
             record(
                     checked,
                     edits,
@@ -283,7 +286,7 @@ public final class ServerReadBack {
     public List<Problem> problems() {
         return Stream.concat(
                         all().flatMap(condition -> condition.problems().stream()),
-                        expiring.stream())
+                        Stream.concat(expiring.stream(), trusted.stream()))
                 .toList();
     }
 

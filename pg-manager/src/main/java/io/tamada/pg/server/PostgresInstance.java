@@ -1,6 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.pg.Credentials;
+import io.tamada.pg.hba.InitialRules;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
@@ -25,7 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of the local server and the components derived from them. Replaced as a whole when
@@ -187,7 +190,19 @@ public final class PostgresInstance {
 
     /// Returns the connection target for the local server's current address.
     public Sql.Target local() {
-        return local(settings.useUnixSocket);
+        return local(usesSocket());
+    }
+
+    /// Whether the agent prefers the Unix-domain socket for its own server.
+    public boolean usesSocket() {
+        return usesSocket(files::activeHba);
+    }
+
+    /// The same under other access rules, which are read only if they matter.
+    public boolean usesSocket(Supplier<List<String>> hba) {
+        return settings.useUnixSocket
+                || (settings.superuser.password() == null
+                        && InitialRules.keepAgentOnSocket(hba.get()));
     }
 
     public Sql.Target local(boolean overSocket) {

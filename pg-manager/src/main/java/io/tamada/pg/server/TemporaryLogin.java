@@ -1,6 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.hba.PeerRule;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -15,8 +16,8 @@ import java.util.stream.Collectors;
 
 /// Logs in to a restored cluster that does not have the configured passwords yet.
 ///
-/// A `trust` line for local superuser connections stays at the top of `pg_hba.conf` only until one
-/// connection is open.
+/// A [PeerRule] for the superuser stays at the top of `pg_hba.conf` only until one connection is
+/// open.
 public final class TemporaryLogin {
 
     private static final String MARK = " # temporary login of the agent\n";
@@ -26,7 +27,7 @@ public final class TemporaryLogin {
 
     private TemporaryLogin() {}
 
-    /// Opens a connection, without the `trust` line if the server allows that.
+    /// Opens a connection, without the temporary rule if the server allows that.
     public static Connection open(PostgresInstance instance, Sql.Target target)
             throws SQLException {
         try {
@@ -37,7 +38,7 @@ public final class TemporaryLogin {
             }
             FILE.lock();
             try {
-                return openTrusted(instance, target);
+                return openAsPeer(instance, target);
             } catch (IOException failure) {
                 throw new SQLException(
                         Sql.problem(e)
@@ -54,21 +55,18 @@ public final class TemporaryLogin {
         }
     }
 
-    private static Connection openTrusted(PostgresInstance instance, Sql.Target target)
+    private static Connection openAsPeer(PostgresInstance instance, Sql.Target refused)
             throws IOException, SQLException, InterruptedException {
-        String user = Sql.identifier(target.role().usernameOrSystemUser());
-        String line =
-                target.address().host().startsWith("/")
-                        ? "local all " + user
-                        : "host all " + user + " samehost";
-        Path file = file(instance);
-        write(
-                file,
-                new String(
-                                (line + " trust" + MARK).getBytes(StandardCharsets.UTF_8),
-                                StandardCharsets.ISO_8859_1)
-                        + read(file));
+        Sql.Target target = refused.at(instance.localAddress(true));
+        if (!target.address().host().startsWith("/")) {
+            throw new IOException("that needs a Unix-domain socket; set unix_socket_directories");
+        }
+        PeerRule rule = new PeerRule(target.role().usernameOrSystemUser());
         try {
+            for (String line : rule.mapping()) {
+                prepend(instance.files.identInUse(), line);
+            }
+            prepend(instance.files.hbaInUse(), rule.entry());
             instance.postmaster.signal(Signal.HUP);
             long end = System.nanoTime() + RELOAD_WAIT.toNanos();
             while (true) {
@@ -92,9 +90,18 @@ public final class TemporaryLogin {
         }
     }
 
-    /// Removes the `trust` line, including one left by a killed agent.
+    private static void prepend(Path file, String line) throws IOException {
+        byte[] marked = (line + MARK).getBytes(StandardCharsets.UTF_8);
+        write(file, new String(marked, StandardCharsets.ISO_8859_1) + read(file));
+    }
+
+    /// Removes the temporary rule, including one left by a killed agent.
     public static void remove(PostgresInstance instance) throws IOException {
-        Path file = file(instance);
+        remove(instance.files.hbaInUse());
+        remove(instance.files.identInUse());
+    }
+
+    private static void remove(Path file) throws IOException {
         String text = Files.isReadable(file) ? read(file) : "";
         if (text.contains(MARK)) {
             write(
@@ -103,11 +110,6 @@ public final class TemporaryLogin {
                             .filter(line -> !line.endsWith(MARK.stripTrailing()))
                             .collect(Collectors.joining("\n", "", "\n")));
         }
-    }
-
-    private static Path file(PostgresInstance instance) {
-        String configured = instance.files.written("hba_file");
-        return configured == null ? instance.files.hba() : Path.of(configured);
     }
 
     /// This encoding preserves every byte.

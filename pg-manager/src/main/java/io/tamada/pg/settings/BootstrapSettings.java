@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 /// The PostgreSQL settings of the `bootstrap` section.
 ///
 /// @param initdb options of `initdb`
+/// @param checksums whether a new cluster gets data checksums
 /// @param custom the method that replaces `initdb`; null for none
-/// @param hba lines to append to `pg_hba.conf` after `initdb`
+/// @param hba lines to add to the `pg_hba.conf` of a new cluster
 /// @param postCommand the command to run once the new cluster accepts connections; null for none
 public record BootstrapSettings(
         ProgramOptions initdb,
+        boolean checksums,
         @Nullable Custom custom,
         List<String> hba,
         @Nullable String postCommand) {
@@ -31,6 +33,9 @@ public record BootstrapSettings(
             Map<String, String> recoveryConf,
             Map<String, String> arguments) {}
 
+    public static final String CHECKSUMS = "data-checksums";
+    public static final String NO_CHECKSUMS = "no-data-checksums";
+
     private static final List<String> RESERVED =
             List.of(
                     "command",
@@ -42,13 +47,28 @@ public record BootstrapSettings(
                     "datadir");
 
     public static BootstrapSettings of(SettingsTree tree) {
+        ProgramOptions initdb = tree.options("initdb");
         List<String> hba = tree.lines("pg_hba");
         String post = tree.command("post_bootstrap");
         return new BootstrapSettings(
-                tree.options("initdb"),
+                initdb,
+                !initdb.has(NO_CHECKSUMS) && !tree.turnsOff("initdb", CHECKSUMS),
                 custom(tree),
                 hba == null ? List.of() : hba,
                 post != null ? post : tree.command("post_init"));
+    }
+
+    /// Returns the authentication method that the options of `initdb` name; null for none.
+    ///
+    /// @param type `local` or `host`
+    public @Nullable String authentication(String type) {
+        String method = null;
+        for (ProgramOptions.Option option : initdb.all()) {
+            if (option.name().equals("auth") || option.name().equals("auth-" + type)) {
+                method = option.value();
+            }
+        }
+        return method;
     }
 
     private static @Nullable Custom custom(SettingsTree tree) {

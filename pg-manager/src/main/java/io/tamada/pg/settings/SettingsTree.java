@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A configuration section and its path, for errors that name the setting and the expected value.
@@ -172,6 +173,14 @@ public final class SettingsTree {
             case Object other -> throw wrong(key, other, "a list of options or a mapping");
         }
         return new ProgramOptions(result);
+    }
+
+    /// Whether an option is given as `name: false`, which [#options] leaves out.
+    boolean turnsOff(String key, String name) {
+        Object given = document.at(key);
+        return (given instanceof List<?> list ? list.stream() : Stream.ofNullable(given))
+                .anyMatch(item ->
+                        item instanceof Map<?, ?> pair && Boolean.FALSE.equals(pair.get(name)));
     }
 
     private static void addOptions(Map<?, ?> map, List<ProgramOptions.Option> into) {

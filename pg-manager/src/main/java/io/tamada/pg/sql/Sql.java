@@ -62,6 +62,20 @@ public final class Sql {
             Duration statementTimeout,
             String options) {
 
+        public Target at(ServerAddress other) {
+            return new Target(
+                    other,
+                    isLocal,
+                    database,
+                    role,
+                    applicationName,
+                    replication,
+                    readWriteOnly,
+                    answerTimeout,
+                    statementTimeout,
+                    options);
+        }
+
         public Target replicating(Replication value) {
             return new Target(
                     address,

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -243,6 +244,24 @@ public final class ConfigFiles {
                 baseConf().getFileName().toString().equals(included) ? null : included);
     }
 
+    /// Returns the lines of the file of access rules that the server reads.
+    public List<String> activeHba() {
+        return lines(hbaInUse());
+    }
+
+    public Path hbaInUse() {
+        return inUse("hba_file", hba());
+    }
+
+    public Path identInUse() {
+        return inUse("ident_file", ident());
+    }
+
+    private Path inUse(String parameter, Path byDefault) {
+        String configured = written(parameter);
+        return configured == null ? byDefault : Path.of(configured);
+    }
+
     /// Returns the entries that the server would have with this configuration.
     public List<String> effectiveHba(ServerConfig config) {
         Path file = Path.of(config.parameters().getOrDefault("hba_file", hba().toString()));
@@ -314,7 +333,24 @@ public final class ConfigFiles {
         return write(file, HEADER + "\n" + String.join("\n", lines) + "\n");
     }
 
-    /// Appends lines to the file that `initdb` created.
+    /// Installs the rules of a new cluster. A file that is already in a separate configuration
+    /// directory is the user's, and only `bootstrap.pg_hba` replaces it.
+    public void writeInitialRules(List<String> hba, List<String> ident) throws IOException {
+        Path inData = data.file("pg_hba.conf");
+        if (!hba().equals(inData) && Files.exists(hba()) && settings.bootstrap.hba().isEmpty()) {
+            return;
+        }
+        Files.createDirectories(settings.configDir);
+        write(hba(), String.join("\n", hba) + "\n");
+        if (!ident.isEmpty()) {
+            write(
+                    ident(),
+                    Stream.concat(lines(ident()).stream(), ident.stream())
+                            .collect(Collectors.joining("\n", "", "\n")));
+        }
+    }
+
+    /// Appends lines to the file that a bootstrap method has restored.
     public void appendHba(List<String> lines) throws IOException {
         if (lines.isEmpty()) {
             return;

@@ -63,7 +63,9 @@ final class NewCluster {
                         List.of(
                                 "--pgdata=" + data,
                                 "--username=" + user,
-                                "--auth=trust",
+                                // Its only socket is in a private directory.
+                                "--auth-local=trust",
+                                "--auth-host=reject",
                                 "--locale=C",
                                 "--encoding="
                                         + Queries.text(

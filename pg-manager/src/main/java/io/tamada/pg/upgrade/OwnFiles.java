@@ -19,7 +19,7 @@ final class OwnFiles {
 
     private OwnFiles() {}
 
-    /// Replaces the configuration files that `initdb` has written, whose rules trust everyone.
+    /// Replaces the configuration files that `initdb` has written, whose rules trust local users.
     static void carry(Path old, Path next) throws IOException {
         for (Path entry : DataDirectory.entries(next)) {
             if (entry.toString().endsWith(".conf")) {

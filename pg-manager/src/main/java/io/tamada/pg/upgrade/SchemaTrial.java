@@ -41,7 +41,7 @@ final class SchemaTrial {
         try (ToolLogin login =
                 ToolLogin.to(
                         instance,
-                        instance.localAddress(instance.settings.useUnixSocket),
+                        instance.localAddress(instance.usesSocket()),
                         instance.settings.superuser,
                         instance.settings.database)) {
             Installation.run(

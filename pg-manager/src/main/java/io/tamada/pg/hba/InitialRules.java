@@ -1,0 +1,88 @@
+package io.tamada.pg.hba;
+
+import io.tamada.pg.Credentials;
+import io.tamada.pg.sql.Sql;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The access rules of a new cluster that has no `postgresql.pg_hba`. The first rule that matches
+/// applies, so the agent's own comes first, then `bootstrap.pg_hba`, and those of `initdb` last.
+///
+/// @param hba the lines of `pg_hba.conf`
+/// @param ident the lines to add to `pg_ident.conf`
+public record InitialRules(List<String> hba, List<String> ident) {
+
+    /// Marks the agent's rule in a cluster whose superuser has no password. It is in the file, so
+    /// that it reaches every clone and ends when the user replaces the rules.
+    private static final String ON_SOCKET = " # the agent, which has no password";
+
+    private static final String SOCKET = "/";
+
+    /// @param overSocket the value of `use_unix_socket`
+    /// @param host the address that the agent connects to without it
+    /// @param method the password method that accepts the superuser's stored password
+    public record Agent(
+            Credentials role, String database, boolean overSocket, String host, String method) {}
+
+    /// @param written the lines of `bootstrap.pg_hba`
+    /// @param ofInitdb the lines of the file that `initdb` has written
+    public static InitialRules of(Agent agent, List<String> written, List<String> ofInitdb) {
+        List<String> lines = new ArrayList<>(written);
+        lines.addAll(ofInitdb);
+        if (isTrusted(agent, HbaRules.of(lines))) {
+            return new InitialRules(lines, List.of());
+        }
+        String user = agent.role().usernameOrSystemUser();
+        PeerRule peer = new PeerRule(user);
+        if (agent.role().password() == null) {
+            lines.addFirst(peer.entry() + ON_SOCKET);
+            return new InitialRules(lines, peer.mapping());
+        }
+        String entry =
+                !agent.overSocket()
+                        ? "host all " + Sql.identifier(user) + " samehost " + agent.method()
+                        : peer.isMapped()
+                                ? "local all " + Sql.identifier(user) + " " + agent.method()
+                                : peer.entry();
+        lines.addFirst(entry + " # the agent");
+        return new InitialRules(lines, List.of());
+    }
+
+    private static boolean isTrusted(Agent agent, HbaRules rules) {
+        String host = agent.host().equals("localhost") ? "127.0.0.1" : agent.host();
+        List<HbaRules.Rule> possible =
+                rules.candidates(
+                        agent.database(),
+                        agent.role().usernameOrSystemUser(),
+                        agent.overSocket() ? SOCKET : host,
+                        false);
+        return !possible.isEmpty() && possible.stream().allMatch(HbaRules.Rule::trusts);
+    }
+
+    /// Whether an agent without a password must use the Unix-domain socket under these rules.
+    public static boolean keepAgentOnSocket(List<String> hba) {
+        return hba.stream().anyMatch(line -> line.endsWith(ON_SOCKET));
+    }
+
+    /// Returns the entries in effect that `initdb` writes by default: they let every user of the
+    /// host log in as any role.
+    ///
+    /// @param written lines that the user has configured, which are left out
+    public static List<HbaRules.Rule> trustingEverybody(List<String> hba, List<String> written) {
+        HbaRules rules = HbaRules.of(hba);
+        List<List<String>> chosen =
+                HbaRules.of(written).rules().stream().map(HbaRules.Rule::fields).toList();
+        return Stream.of("postgres", "replication")
+                .flatMap(database ->
+                        Stream.of(SOCKET, "127.0.0.1", "::1")
+                                .flatMap(host ->
+                                        rules.candidates(database, "", host, false).stream()))
+                .filter(rule ->
+                        String.join(" ", rule.fields())
+                                .matches(
+                                        "(local|host) (all|replication) all (127\\.0\\.0\\.1/32|::1/128)? trust"))
+                .filter(rule -> !chosen.contains(rule.fields()))
+                .toList();
+    }
+}
