@@ -6,9 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Stat;
 
 /// Sends requests over a connection, and waits for each until its deadline.
 final class Calls {
@@ -50,6 +53,43 @@ final class Calls {
                         : SeparateReads.send(connection, base, reads, by);
         Answer first = awaited(synced, by);
         return first.code() == Code.OK ? awaited(answer, by) : first;
+    }
+
+    /// @param read receives the ACL if there is one
+    static Answer acl(ZooKeeper connection, String path, Consumer<AclAnswer> read, Deadline by)
+            throws InterruptedException {
+        if (!connection.getState().isConnected()) {
+            return Answer.unsent();
+        }
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        connection.sync(path, (_, _, _) -> {}, null);
+        connection.getACL(
+                path,
+                new Stat(),
+                (code, _, _, acl, stat) -> {
+                    Answer result = Answer.of(code, null);
+                    if (result.isOk()) {
+                        read.accept(new AclAnswer(result, acl, stat.getAversion()));
+                    }
+                    answer.complete(result);
+                },
+                null);
+        return awaited(answer, by);
+    }
+
+    static Answer setAcl(ZooKeeper connection, String path, List<ACL> acl, int version, Deadline by)
+            throws InterruptedException {
+        if (!connection.getState().isConnected()) {
+            return Answer.unsent();
+        }
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        connection.setACL(
+                path,
+                acl,
+                version,
+                (code, _, _, _) -> answer.complete(Answer.of(code, null)),
+                null);
+        return awaited(answer, by);
     }
 
     private static Answer awaited(CompletableFuture<Answer> answer, Deadline by)

@@ -37,11 +37,21 @@ public final class ExhibitorProvider implements DcsProvider {
 
     @Override
     public DistributedConfigStore open(Context context) {
+        return open(context, context.member() == null);
+    }
+
+    @Override
+    public DistributedConfigStore reopen(Context context) {
+        return open(context, true);
+    }
+
+    private DistributedConfigStore open(Context context, boolean mayBeInUse) {
         KeyPaths paths = KeyPaths.of(context.namespace(), context.scope(), context.group());
         return new KeyValueDcs(
                 store(
                         context.settings(),
                         paths,
+                        mayBeInUse,
                         SharedConnection.timeout(context.timings()),
                         context.time()),
                 context.member(),
@@ -50,14 +60,18 @@ public final class ExhibitorProvider implements DcsProvider {
 
     /// @param timeout the timeout of the session used for reads
     static ZooKeeperStore store(
-            ConfigDocument section, KeyPaths paths, Duration timeout, TimeSource time) {
+            ConfigDocument section,
+            KeyPaths paths,
+            boolean mayBeInUse,
+            Duration timeout,
+            TimeSource time) {
         LibraryLogging.disableByDefault();
         ZooKeeperSettings settings =
                 ZooKeeperSettings.withoutServers(ExhibitorSettings.SECTION, section);
         Exhibitor exhibitor = new Exhibitor(ExhibitorSettings.of(section));
         ZooKeeperStore store =
                 new ZooKeeperStore(
-                        new Layout(paths, settings.acls()),
+                        new Layout(paths, settings.access(), mayBeInUse),
                         new Dialer(exhibitor::servers, settings),
                         exhibitor,
                         _ -> {},

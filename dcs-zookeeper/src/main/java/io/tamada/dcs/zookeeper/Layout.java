@@ -6,6 +6,7 @@ import io.tamada.ha.dcs.Precondition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.data.ACL;
@@ -17,13 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// which start at 0. Each new owner of the leader key also increments the version of the base node,
 /// whose value is unused. A condition on both versions therefore matches only one period of
 /// ownership.
-record Layout(KeyPaths paths, List<ACL> acls) {
+///
+/// @param mayBeInUse whether other members may have used the cluster's keys, even if there are none
+record Layout(KeyPaths paths, Acls acls, boolean mayBeInUse) {
 
     private static final byte[] EMPTY = new byte[0];
-
-    Layout {
-        acls = List.copyOf(acls);
-    }
 
     String base() {
         return paths.base();
@@ -53,17 +52,43 @@ record Layout(KeyPaths paths, List<ACL> acls) {
     }
 
     /// Creates a node. The last operation returns its state.
-    List<Op> created(String key, String value, CreateMode mode) {
+    ///
+    /// @param shared the ACL of the cluster's nodes
+    List<Op> created(String key, String value, CreateMode mode, List<ACL> shared) {
         byte[] bytes = bytes(value);
-        return List.of(Op.create(path(key), bytes, acls, mode), Op.setData(path(key), bytes, 0));
+        // Nobody else writes a member's node, whose ACL therefore shows the member's login.
+        List<ACL> acl =
+                key.startsWith(KeyPaths.MEMBERS) && Acls.isOpen(shared) ? acls.own() : shared;
+        return List.of(
+                Op.create(path(key), bytes, new ArrayList<>(acl), mode),
+                Op.setData(path(key), bytes, 0));
     }
 
     /// The nodes above a key, outermost first.
-    List<Op> parents(String key) {
-        List<Op> parents = new ArrayList<>();
-        String path = path(key);
+    ///
+    /// @param shared the ACL of the cluster's nodes
+    List<Op> parents(String key, List<ACL> shared) {
+        return above(path(key)).stream()
+                .map(path ->
+                        Op.create(
+                                path,
+                                EMPTY,
+                                new ArrayList<>(path.startsWith(base()) ? shared : acls.shared()),
+                                CreateMode.PERSISTENT))
+                .toList();
+    }
+
+    /// The nodes between the base node and a key, and the key's own.
+    List<String> below(String key) {
+        return Stream.concat(above(path(key)).stream(), Stream.of(path(key)))
+                .filter(path -> path.startsWith(paths.prefix()))
+                .toList();
+    }
+
+    private static List<String> above(String path) {
+        List<String> parents = new ArrayList<>();
         for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
-            parents.add(Op.create(path.substring(0, slash), EMPTY, acls, CreateMode.PERSISTENT));
+            parents.add(path.substring(0, slash));
         }
         return parents;
     }

@@ -10,6 +10,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
+import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 
 /// Writes ephemeral keys.
@@ -53,7 +54,12 @@ final class OwnedKeys {
                     return new WriteResult.Refused(objection);
                 }
             }
-            List<Op> writes = writes(key, value, session, base, node);
+            List<ACL> acl =
+                    node != null && node.belongsTo(session.id()) ? List.of() : plain.sharedAcl(by);
+            if (acl == null) {
+                return PlainKeys.NO_ACL;
+            }
+            List<Op> writes = writes(key, value, session, base, node, acl);
             if (!(session.multi(writes, by) instanceof LeaseSession.Outcome.Done(Answer answer))) {
                 return LOST;
             }
@@ -63,7 +69,7 @@ final class OwnedKeys {
             }
             WriteResult refusal =
                     answer.code() == Code.NONODE && node == null
-                            ? plain.createParents(key, by)
+                            ? plain.createParents(key, acl, by)
                             : null;
             if (refusal != null) {
                 return refusal;
@@ -80,7 +86,8 @@ final class OwnedKeys {
             String value,
             LeaseSession session,
             @Nullable Node base,
-            @Nullable Node node) {
+            @Nullable Node node,
+            List<ACL> acl) {
         if (node != null && node.belongsTo(session.id())) {
             return List.of(
                     Op.setData(layout.path(key), Layout.bytes(value), node.stat().getVersion()));
@@ -92,7 +99,7 @@ final class OwnedKeys {
         if (node != null) {
             writes.add(Op.delete(layout.path(key), node.stat().getVersion()));
         }
-        writes.addAll(layout.created(key, value, CreateMode.EPHEMERAL));
+        writes.addAll(layout.created(key, value, CreateMode.EPHEMERAL, acl));
         return writes;
     }
 }

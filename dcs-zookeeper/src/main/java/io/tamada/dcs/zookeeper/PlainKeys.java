@@ -12,6 +12,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
+import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 
 /// Writes persistent keys, and deletes keys of both kinds.
@@ -22,6 +23,9 @@ final class PlainKeys {
     private static final String NO_SYNC = "{}";
 
     private static final String SYNC = KeyPaths.key(DcsKey.SYNC);
+
+    static final WriteResult NO_ACL =
+            new WriteResult.Unknown("could not read the ACL of the cluster's node");
 
     private final Layout layout;
     private final SharedConnection work;
@@ -47,9 +51,13 @@ final class PlainKeys {
                     return new WriteResult.Refused(objection);
                 }
             }
+            List<ACL> acl = node == null ? sharedAcl(by) : List.of();
+            if (acl == null) {
+                return NO_ACL;
+            }
             List<Op> writes =
                     node == null
-                            ? layout.created(key, value, CreateMode.PERSISTENT)
+                            ? layout.created(key, value, CreateMode.PERSISTENT, acl)
                             : List.of(
                                     Op.setData(
                                             layout.path(key),
@@ -61,7 +69,9 @@ final class PlainKeys {
                 return result;
             }
             WriteResult refusal =
-                    answer.code() == Code.NONODE && node == null ? createParents(key, by) : null;
+                    answer.code() == Code.NONODE && node == null
+                            ? createParents(key, acl, by)
+                            : null;
             if (refusal != null) {
                 return refusal;
             }
@@ -70,6 +80,22 @@ final class PlainKeys {
                         "timed out because of concurrent changes to the key");
             }
         }
+    }
+
+    /// Returns the ACL for a new node that every member must be able to write; null if it is not
+    /// known.
+    @Nullable List<ACL> sharedAcl(Deadline by) throws InterruptedException {
+        Acls acls = layout.acls();
+        if (!acls.inherits()) {
+            return acls.shared();
+        }
+        AclAnswer base = work.acl(layout.base(), by);
+        return switch (base.answer().code()) {
+            case OK -> Acls.isClosed(base.entries()) ? base.entries() : acls.shared();
+            case NONODE -> layout.mayBeInUse() ? acls.shared() : acls.own();
+            case NOAUTH -> acls.own();
+            default -> null;
+        };
     }
 
     /// Returns null if the write should be retried because the key changed after it was read.
@@ -96,9 +122,10 @@ final class PlainKeys {
     /// allowed to create it.
     ///
     /// @return why the innermost parent cannot be created; null if the write should be retried
-    @Nullable WriteResult createParents(String key, Deadline by) throws InterruptedException {
+    @Nullable WriteResult createParents(String key, List<ACL> acl, Deadline by)
+            throws InterruptedException {
         WriteResult refusal = null;
-        for (Op parent : layout.parents(key)) {
+        for (Op parent : layout.parents(key, acl)) {
             Answer answer = work.multi(List.of(parent), by);
             if (answer.isOk()
                     || answer.code() == Code.NODEEXISTS

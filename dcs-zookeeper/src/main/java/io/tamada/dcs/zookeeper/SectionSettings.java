@@ -44,11 +44,11 @@ final class SectionSettings {
                     StoreSetting.of(
                             "set_acls",
                             Kind.MAPPING,
-                            "ACL for the nodes that Tamada creates. Maps each principal to a list of CREATE, READ, WRITE, DELETE, ADMIN or ALL."),
+                            "ACL for the cluster's nodes. Maps each principal to a list of CREATE, READ, WRITE, DELETE, ADMIN or ALL."),
                     StoreSetting.of(
                                     "auth_data",
                                     Kind.MAPPING,
-                                    "Authentication data. Maps each scheme to its credential.")
+                                    "Authentication data. Maps each scheme to its credential. With the scheme digest and without set_acls, only clients with this login can write the cluster's nodes.")
                             .asSecret());
 
     private SectionSettings() {}

@@ -5,6 +5,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,6 +19,7 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 
 /// The connection for reads, watches and persistent keys. Curator keeps it connected and replaces
@@ -139,6 +141,18 @@ final class SharedConnection implements AutoCloseable {
     /// Executes the operations atomically.
     Answer multi(List<Op> operations, Deadline by) throws InterruptedException {
         return asked(connection -> Calls.multi(connection, operations, by), by);
+    }
+
+    AclAnswer acl(String path, Deadline by) throws InterruptedException {
+        CompletableFuture<AclAnswer> read = new CompletableFuture<>();
+        Answer answer = asked(connection -> Calls.acl(connection, path, read::complete, by), by);
+        return read.getNow(new AclAnswer(answer, List.of(), 0));
+    }
+
+    /// @param version the version that the present ACL must have
+    Answer setAcl(String path, List<ACL> acl, int version, Deadline by)
+            throws InterruptedException {
+        return asked(connection -> Calls.setAcl(connection, path, acl, version, by), by);
     }
 
     /// Reads a state that includes all earlier writes. Retries if the connection is lost.

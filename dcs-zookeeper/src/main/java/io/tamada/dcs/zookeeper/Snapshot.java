@@ -10,6 +10,7 @@ import io.tamada.ha.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
@@ -19,11 +20,12 @@ import org.apache.zookeeper.OpResult;
 /// is repeated if a member was missing.
 final class Snapshot {
 
-    private static final List<String> SINGLES = singles();
+    static final List<String> SINGLES = singles();
 
     private final Layout layout;
     private final SharedConnection work;
     private final AccessDenial denial = new AccessDenial();
+    private volatile boolean mayWrite;
     private volatile List<String> members = List.of();
 
     Snapshot(Layout layout, SharedConnection work) {
@@ -53,7 +55,8 @@ final class Snapshot {
             reads.add(Op.getChildren(layout.members()));
             keys.forEach(key -> reads.add(Op.getData(layout.path(key))));
             Answer answer = work.read(layout.base(), reads, by);
-            denial.record(answer.isDenial() ? answer.problem() : null);
+            Answer access = mayWrite || Node.results(answer) == null ? answer : tryWriting(by);
+            denial.record(access.isDenial() ? access.problem() : null);
             List<OpResult> results = Node.results(answer);
             if (results == null) {
                 return new Range.Unknown(answer.problem());
@@ -71,6 +74,14 @@ final class Snapshot {
                         "timed out because of concurrent changes to the member list");
             }
         }
+    }
+
+    /// Everybody may be able to read, so a wrong login would show only when the member needs the
+    /// lease. The server checks the permission before the version, which no node has.
+    private Answer tryWriting(Deadline by) throws InterruptedException {
+        Answer answer = work.multi(List.of(Layout.counted(layout.base(), -2)), by);
+        mayWrite = answer.code() == Code.BADVERSION || answer.code() == Code.NONODE;
+        return answer;
     }
 
     private static List<Entry> entries(List<String> keys, List<OpResult> results) {

@@ -37,12 +37,22 @@ public final class ZooKeeperProvider implements DcsProvider {
 
     @Override
     public DistributedConfigStore open(Context context) {
+        return open(context, context.member() == null);
+    }
+
+    @Override
+    public DistributedConfigStore reopen(Context context) {
+        return open(context, true);
+    }
+
+    private DistributedConfigStore open(Context context, boolean mayBeInUse) {
         KeyPaths paths = KeyPaths.of(context.namespace(), context.scope(), context.group());
         return new KeyValueDcs(
                 store(
                         section(),
                         context.settings(),
                         paths,
+                        mayBeInUse,
                         SharedConnection.timeout(context.timings()),
                         context.time()),
                 context.member(),
@@ -54,6 +64,7 @@ public final class ZooKeeperProvider implements DcsProvider {
             String name,
             ConfigDocument section,
             KeyPaths paths,
+            boolean mayBeInUse,
             Duration timeout,
             TimeSource time) {
         LibraryLogging.disableByDefault();
@@ -62,7 +73,7 @@ public final class ZooKeeperProvider implements DcsProvider {
         KeyPaths rooted = KeyPaths.of(settings.chroot(), paths.base(), null);
         var servers = new AtomicReference<>(settings.servers());
         return new ZooKeeperStore(
-                new Layout(rooted, settings.acls()),
+                new Layout(rooted, settings.access(), mayBeInUse),
                 new Dialer(servers::get, settings),
                 new FixedEnsembleProvider(
                         ZooKeeperSettings.connectString(settings.servers()), false),

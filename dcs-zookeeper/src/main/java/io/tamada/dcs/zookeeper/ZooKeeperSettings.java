@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param servers the configured servers
 /// @param chroot the parent node of all paths; empty for the root
-/// @param acls the ACL of every created node
+/// @param acls `set_acls`; empty if it is not set
 /// @param tls null without TLS
 record ZooKeeperSettings(
         List<InetSocketAddress> servers,
@@ -44,6 +44,10 @@ record ZooKeeperSettings(
         servers = List.copyOf(servers);
         acls = List.copyOf(acls);
         auths = List.copyOf(auths);
+    }
+
+    Acls access() {
+        return new Acls(acls, auths.stream().anyMatch(auth -> auth.scheme().equals("digest")));
     }
 
     /// A credential, for example scheme `digest` with `user:password`.
@@ -171,7 +175,7 @@ record ZooKeeperSettings(
             List<ACL> acls = new ArrayList<>();
             mapping("set_acls", "of principals to lists of permissions")
                     .forEach((principal, permissions) -> acls.add(acl(principal, permissions)));
-            return acls.isEmpty() ? ZooDefs.Ids.OPEN_ACL_UNSAFE : acls;
+            return acls;
         }
 
         private ACL acl(String principal, @Nullable Object permissions) {

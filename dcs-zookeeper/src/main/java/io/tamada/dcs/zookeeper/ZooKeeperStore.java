@@ -1,5 +1,6 @@
 package io.tamada.dcs.zookeeper;
 
+import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.Precondition;
@@ -41,6 +42,7 @@ final class ZooKeeperStore implements KeyValueStore {
     private final Snapshot snapshot;
     private final PlainKeys plain;
     private final OwnedKeys owned;
+    final Protection protection;
     private volatile boolean closed;
 
     /// @param reload gives the dialer the servers of a changed section
@@ -60,6 +62,7 @@ final class ZooKeeperStore implements KeyValueStore {
         this.snapshot = new Snapshot(layout, work);
         this.plain = new PlainKeys(layout, work);
         this.owned = new OwnedKeys(layout, plain);
+        this.protection = new Protection(layout, work, time);
     }
 
     @Override
@@ -91,6 +94,9 @@ final class ZooKeeperStore implements KeyValueStore {
         }
         if (session == null) {
             return plain.put(key, value, when, by);
+        }
+        if (key.startsWith(KeyPaths.MEMBERS)) {
+            protection.registered(key);
         }
         LeaseSession own = sessions.find(session);
         return own == null
@@ -161,7 +167,8 @@ final class ZooKeeperStore implements KeyValueStore {
                 : prolonged(own, own.keep(layout.base(), by));
     }
 
-    private static SessionResult prolonged(LeaseSession own, LeaseSession.Outcome outcome) {
+    private SessionResult prolonged(LeaseSession own, LeaseSession.Outcome outcome) {
+        protection.tick();
         return switch (outcome) {
             case LeaseSession.Outcome.Gone _ -> new SessionResult.Lost(SESSION_LOST);
             case LeaseSession.Outcome.Done(Answer answer) ->

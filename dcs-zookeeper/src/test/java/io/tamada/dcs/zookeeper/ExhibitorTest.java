@@ -63,7 +63,11 @@ class ExhibitorTest {
                         1);
         return closing(
                 ExhibitorProvider.store(
-                        ConfigDocument.of(section), PATHS, Duration.ofSeconds(5), Stores.TIME));
+                        ConfigDocument.of(section),
+                        PATHS,
+                        false,
+                        Duration.ofSeconds(5),
+                        Stores.TIME));
     }
 
     private static Deadline soon() {

@@ -22,6 +22,7 @@ final class Stores {
     }
 
     static ZooKeeperStore open(ConfigDocument section, KeyPaths paths) {
-        return ZooKeeperProvider.store("zookeeper", section, paths, Duration.ofSeconds(5), TIME);
+        return ZooKeeperProvider.store(
+                "zookeeper", section, paths, false, Duration.ofSeconds(5), TIME);
     }
 }

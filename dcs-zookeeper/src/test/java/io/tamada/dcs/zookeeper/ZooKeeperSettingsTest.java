@@ -72,7 +72,7 @@ class ZooKeeperSettingsTest {
                 .containsExactlyInAnyOrder(
                         new ACL(ZooDefs.Perms.ALL, new Id("x509", "CN=one")),
                         new ACL(ZooDefs.Perms.READ | ZooDefs.Perms.WRITE, new Id("digest", "u:h")));
-        assertThat(of(Map.of("hosts", "a")).acls()).isEqualTo(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+        assertThat(of(Map.of("hosts", "a")).access().own()).isEqualTo(ZooDefs.Ids.OPEN_ACL_UNSAFE);
         wrong(
                 Map.of("hosts", "a", "set_acls", Map.of("x", List.of("SEE"))),
                 "set_acls.x: 'SEE' is not a valid permission");

@@ -32,6 +32,15 @@ final class StoreCheck implements Check {
             case ReadResult.Unknown(String problem) -> unreachable(context, problem, found);
             case ReadResult.Seen(ClusterView view) -> {
                 latency(context, found);
+                probe.causes().stream()
+                        .filter(cause -> cause.code().equals(AccessDenial.CODE))
+                        .forEach(cause ->
+                                found.add(
+                                        Diagnosis.problem(
+                                                NAME,
+                                                cause.message(),
+                                                CONSEQUENCE,
+                                                cause.remedy())));
                 view.problems()
                         .forEach(problem ->
                                 found.add(

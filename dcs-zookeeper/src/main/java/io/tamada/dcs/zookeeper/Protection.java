@@ -1,0 +1,163 @@
+package io.tamada.dcs.zookeeper;
+
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.dcs.KeyPaths;
+import io.tamada.ha.dcs.DcsKey;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.port.PlatformThreads;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
+import org.apache.zookeeper.data.ACL;
+import org.jspecify.annotations.Nullable;
+
+/// Closes the nodes of a cluster that everybody can write, which Patroni and earlier releases
+/// create. The namespace is shared with other clusters, and stays as it is.
+final class Protection {
+    private static final System.Logger LOG = System.getLogger(Protection.class.getName());
+    private static final Duration WHILE_OPEN = Duration.ofSeconds(10);
+    private static final Duration WHILE_CLOSED = Duration.ofMinutes(2);
+
+    /// The members must agree in this many checks in a row, so that one that is restarting or
+    /// reconnecting is not overlooked.
+    static final int AGREEMENTS = 3;
+
+    private final Layout layout;
+    private final SharedConnection work;
+    private final TimeSource time;
+    private final Semaphore idle = new Semaphore(1);
+    private volatile Deadline next;
+    private volatile @Nullable String ownKey;
+    private volatile int agreements;
+    private volatile boolean warned;
+
+    Protection(Layout layout, SharedConnection work, TimeSource time) {
+        this.layout = layout;
+        this.work = work;
+        this.time = time;
+        next = Deadline.after(time, WHILE_OPEN);
+    }
+
+    /// Notes the key of this member. A tool has none, and changes no ACL.
+    void registered(String key) {
+        ownKey = key;
+    }
+
+    /// Starts a check in the background if one is due.
+    void tick() {
+        if (layout.acls().protects() && ownKey != null && next.hasPassed() && idle.tryAcquire()) {
+            Thread _ = PlatformThreads.start("zookeeper-acl", this::checkOnce);
+        }
+    }
+
+    private void checkOnce() {
+        boolean closed = false;
+        try {
+            closed = check(Deadline.after(time, WHILE_OPEN));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            next = Deadline.after(time, closed ? WHILE_CLOSED : WHILE_OPEN);
+            idle.release();
+        }
+    }
+
+    /// Returns whether the cluster is closed. The base node goes first: it decides the ACL of new
+    /// nodes, and any member finishes the work from there.
+    boolean check(Deadline by) throws InterruptedException {
+        List<ACL> base = work.acl(layout.base(), by).entries();
+        List<Op> reads =
+                List.of(
+                        Op.getChildren(layout.members()),
+                        Op.getData(layout.path(KeyPaths.key(DcsKey.STATUS))));
+        List<OpResult> results = Node.results(work.read(layout.base(), reads, by));
+        if (base.isEmpty()
+                || results == null
+                || !(results.getFirst() instanceof OpResult.GetChildrenResult names)) {
+            agreements = 0;
+            return false;
+        }
+        List<String> members = names.getChildren();
+        List<ACL> wanted = base;
+        if (Acls.isOpen(base)) {
+            wanted = isComplete(members, Node.read(results, 1)) ? common(members, by) : null;
+            int inARow = wanted == null ? 0 : agreements + 1;
+            agreements = inARow;
+            if (wanted == null || inARow < AGREEMENTS || !close(layout.base(), wanted, by)) {
+                return false;
+            }
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "restricted write access to {0} in ZooKeeper",
+                    layout.base());
+        }
+        return !Acls.isClosed(wanted) || closeKeys(members, wanted, by);
+    }
+
+    /// The leader keeps a slot for a member that is down, whose login is not known.
+    private boolean isComplete(List<String> members, @Nullable Node status) {
+        if (members.stream().noneMatch(name -> (KeyPaths.MEMBERS + name).equals(ownKey))) {
+            return false;
+        }
+        List<String> slots =
+                members.stream().map(name -> SlotNames.of(MemberName.of(name))).toList();
+        try {
+            return status == null
+                    || !(Json.parse(status.value()) instanceof Map<?, ?> fields)
+                    || !(fields.get("retain_slots") instanceof List<?> retained)
+                    || slots.containsAll(retained);
+        } catch (JsonException _) {
+            return true;
+        }
+    }
+
+    private @Nullable List<ACL> common(List<String> members, Deadline by)
+            throws InterruptedException {
+        List<List<ACL>> acls = new ArrayList<>();
+        for (String name : members) {
+            List<ACL> acl = work.acl(layout.path(KeyPaths.MEMBERS + name), by).entries();
+            if (acl.isEmpty()) {
+                return null;
+            }
+            acls.add(acl);
+        }
+        List<ACL> common = layout.acls().common(acls);
+        if (common == null && !warned) {
+            warned = true;
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "every ZooKeeper client can write {0} until all members have the same auth_data and run this version, or have the same set_acls",
+                    layout.base());
+        }
+        return common;
+    }
+
+    private boolean closeKeys(List<String> members, List<ACL> acl, Deadline by)
+            throws InterruptedException {
+        List<String> keys = new ArrayList<>(Snapshot.SINGLES);
+        members.forEach(name -> keys.add(KeyPaths.MEMBERS + name));
+        boolean closed = true;
+        for (String path :
+                keys.stream().flatMap(key -> layout.below(key).stream()).distinct().toList()) {
+            closed &= close(path, acl, by);
+        }
+        return closed;
+    }
+
+    /// An ACL that somebody has restricted is kept.
+    private boolean close(String path, List<ACL> acl, Deadline by) throws InterruptedException {
+        AclAnswer present = work.acl(path, by);
+        return Acls.isOpen(present.entries())
+                ? work.setAcl(path, acl, present.version(), by).isOk()
+                : present.answer().isOk() || present.answer().code() == Code.NONODE;
+    }
+}
