@@ -8,6 +8,8 @@ module io.tamada.dcs {
     requires com.google.gson;
     // Only for the modules that log in to PostgreSQL.
     requires static java.sql;
+    requires static org.postgresql.jdbc;
+    requires static org.checkerframework.checker.qual;
     requires transitive java.net.http;
 
     exports io.tamada.dcs;
@@ -20,6 +22,11 @@ module io.tamada.dcs {
     exports io.tamada.dcs.identity to
             io.tamada.dcs.raft,
             io.tamada.node;
+    // The driver loads the socket factory by class name.
+    exports io.tamada.dcs.libpq to
+            io.tamada.ctl,
+            io.tamada.pg,
+            org.postgresql.jdbc;
     exports io.tamada.dcs.peer to
             io.tamada.client,
             io.tamada.node,

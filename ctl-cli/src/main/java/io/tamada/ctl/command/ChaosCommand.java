@@ -13,6 +13,7 @@ import io.tamada.ctl.output.Table;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.sql.SqlClient;
 import io.tamada.ctl.terminal.Colors;
+import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.Arrays;
 import java.util.List;
@@ -145,7 +146,8 @@ final class ChaosCommand extends CtlCommand {
                 user != null ? user : Objects.toString(name, "postgres"),
                 password
                         ? ctl.dialogue().askHidden("Password")
-                        : secret == null || user != null ? null : secret.toString());
+                        : secret == null || user != null ? null : secret.toString(),
+                new LibpqEnvironment(ctl.host().environment()));
     }
 
     static Table table(List<ChaosRun.Result> results, boolean pretty) {

@@ -11,6 +11,7 @@ import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
 import io.tamada.ctl.sql.SqlClient;
 import io.tamada.ctl.sql.SqlValues;
+import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.ha.model.MemberStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -135,7 +136,8 @@ final class QueryCommand extends CtlCommand {
                 new SqlClient(
                         given(database, "PGDATABASE"),
                         given(user, "PGUSER"),
-                        given(secret, "PGPASSWORD"));
+                        given(secret, "PGPASSWORD"),
+                        new LibpqEnvironment(ctl.host().environment()));
         SqlClient.Result result =
                 address == null
                         ? new SqlClient.Result.NoConnection()

@@ -2,6 +2,8 @@ package io.tamada.ctl.sql;
 
 import io.tamada.client.ClientException;
 import io.tamada.client.ServerAddress;
+import io.tamada.dcs.libpq.DriverSecurity;
+import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.dcs.zone.ZoneAliases;
 import io.tamada.ha.model.Errors;
 import java.sql.Connection;
@@ -12,13 +14,17 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /// Runs SQL on one server over a new connection. The JDBC driver is loaded from the class path.
 public record SqlClient(
-        @Nullable String database, @Nullable String user, @Nullable String password) {
+        @Nullable String database,
+        @Nullable String user,
+        @Nullable String password,
+        LibpqEnvironment environment) {
 
     private static final String CONNECT_SECONDS = "5";
     private static final Result.Rows NOTHING = new Result.Rows(List.of(), List.of());
@@ -56,6 +62,13 @@ public record SqlClient(
 
     /// Opens a new connection, which the caller must close.
     public Connection connect(ServerAddress address) throws SQLException {
+        String unmet = environment.beyondDriver(Map.of());
+        if (unmet != null) {
+            throw new SQLException(
+                    "the environment sets "
+                            + unmet
+                            + ", which the JDBC driver cannot enforce; use psql");
+        }
         return ZoneAliases.untilAccepted(
                 () -> DriverManager.getConnection(url(address), properties()));
     }
@@ -75,7 +88,7 @@ public record SqlClient(
         if (password != null) {
             properties.setProperty("password", password);
         }
-        return properties;
+        return DriverSecurity.complete(properties, environment);
     }
 
     private static boolean isInRecovery(Connection connection) throws SQLException {

@@ -1,11 +1,13 @@
 package io.tamada.pg.config;
 
+import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.pg.Credentials;
 import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.process.LibpqDefaults;
 import io.tamada.pg.settings.ServerSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -101,16 +103,18 @@ record LockOuts(@Nullable String total, List<String> partial) {
     private static @Nullable String refusal(Rules rules, Login login) {
         Credentials role = login.role();
         String user = role.usernameOrSystemUser();
-        String mode = role.tls().getOrDefault("sslmode", "");
         boolean socket = login.host() != null && login.host().startsWith("/");
+        Map<String, String> tls =
+                socket ? role.tls() : LibpqEnvironment.ofProcess().complete(role.tls());
+        String mode = tls.getOrDefault("sslmode", "");
         if (rules.tlsOff() && !socket && REQUIRE_TLS.contains(mode)) {
             return "its sslmode is " + mode + ", but TLS is off";
         }
-        if (rules.tlsOff() && "require".equals(role.tls().get("channel_binding"))) {
+        if (rules.tlsOff() && "require".equals(tls.get("channel_binding"))) {
             return "it requires channel binding, but TLS is off";
         }
 
-        boolean noTls = rules.tlsOff() || "disable".equals(role.tls().get("sslmode"));
+        boolean noTls = rules.tlsOff() || mode.equals("disable");
         List<HbaRules.Rule> possible =
                 rules.entries().candidates(login.database(), user, login.host(), noTls);
         if (possible.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.pg.sql.DriverSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.Sql;
@@ -13,6 +14,9 @@ public final class RemoteLogin {
 
     public static RemoteSession open(PostgresInstance instance, Sql.Target target)
             throws SQLException {
+        if (LibpqEnvironment.ofProcess().beyondDriver(target.role().tls()) != null) {
+            return LibpqSession.open(instance, target);
+        }
         try {
             return new DriverSession(Sql.open(target));
         } catch (SQLException e) {

@@ -1,5 +1,6 @@
 package io.tamada.pg.settings;
 
+import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.SlotNames;
@@ -290,15 +291,16 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
             Upstream upstream,
             ServerAddress source,
             boolean passfile) {
-        ConnInfo info =
-                ConnInfo.to(source, settings.replication, settings.database)
-                        .withKeepalives()
-                        .put("application_name", settings.name.value())
-                        .putIfAbsent("sslmode", "prefer")
-                        .putIfAbsent("gssencmode", "prefer")
-                        .putIfAbsent("channel_binding", "prefer")
-                        .putIfAbsent("sslnegotiation", "postgres")
-                        .put("krbsrvname", settings.krbsrvname);
+        ConnInfo info = ConnInfo.to(source, settings.replication, settings.database);
+        // The defaults would override the environment, which a server started by hand also lacks.
+        LibpqEnvironment.ofProcess().complete(settings.replication.tls()).forEach(info::put);
+        info.withKeepalives()
+                .put("application_name", settings.name.value())
+                .putIfAbsent("sslmode", "prefer")
+                .putIfAbsent("gssencmode", "prefer")
+                .putIfAbsent("channel_binding", "prefer")
+                .putIfAbsent("sslnegotiation", "postgres")
+                .put("krbsrvname", settings.krbsrvname);
         if (passfile && version.atLeast(100_000)) {
             info.put("passfile", settings.pgpass.toString());
         } else if (settings.replication.password() != null) {

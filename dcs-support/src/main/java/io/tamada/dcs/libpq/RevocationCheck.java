@@ -1,0 +1,65 @@
+package io.tamada.dcs.libpq;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CRL;
+import java.security.cert.CRLException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.X509TrustManager;
+
+/// Rejects a server whose certificate is on one of the user's revocation lists.
+record RevocationCheck(X509TrustManager trust, List<CRL> lists) implements X509TrustManager {
+
+    /// Reads `sslcrl` and the hashed names in `sslcrldir`. Like libpq, it skips a file that it
+    /// cannot use.
+    static List<CRL> read(String file, String directory) throws IOException {
+        List<Path> files = new ArrayList<>(List.of(Path.of(file)));
+        if (!directory.isEmpty() && Files.isDirectory(Path.of(directory))) {
+            try (Stream<Path> entries = Files.list(Path.of(directory))) {
+                entries.filter(path -> path.toString().matches(".*\\.r\\d+")).forEach(files::add);
+            }
+        }
+        return files.stream().filter(Files::isRegularFile).flatMap(RevocationCheck::lists).toList();
+    }
+
+    private static Stream<CRL> lists(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return List.<CRL>copyOf(CertificateFactory.getInstance("X.509").generateCRLs(in))
+                    .stream();
+        } catch (IOException | CertificateException | CRLException _) {
+            return Stream.empty();
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type)
+            throws CertificateException {
+        trust.checkServerTrusted(chain, type);
+        for (X509Certificate certificate : chain) {
+            if (lists.stream().anyMatch(list -> list.isRevoked(certificate))) {
+                throw new CertificateException(
+                        "the certificate of "
+                                + certificate.getSubjectX500Principal()
+                                + " is revoked");
+            }
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type)
+            throws CertificateException {
+        trust.checkClientTrusted(chain, type);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return trust.getAcceptedIssuers();
+    }
+}
