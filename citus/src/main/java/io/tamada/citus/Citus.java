@@ -3,6 +3,8 @@ package io.tamada.citus;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.dcs.ReadResult;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.Problem;
@@ -15,6 +17,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +47,14 @@ public final class Citus implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Citus.class.getName());
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private final CitusSettings settings;
     private final IntFunction<DistributedConfigStore> stores;
     private final Databases databases;
     private final @Nullable String login;
     private final CoordinatorNotifier notifier;
+    private final TimeSource time;
     private volatile @Nullable HaNode node;
     private volatile @Nullable Coordinator coordinator;
 
@@ -70,6 +75,7 @@ public final class Citus implements AutoCloseable {
         this.stores = stores;
         this.databases = databases;
         this.login = login;
+        this.time = time;
         notifier = new CoordinatorNotifier(stores, relay, time, RETRY_DELAY);
     }
 
@@ -93,6 +99,18 @@ public final class Citus implements AutoCloseable {
         Coordinator here = coordinator;
         if (event != null && here != null) {
             here.hear(event);
+        }
+    }
+
+    /// Reads a group from the DCS. Empty if that fails.
+    public Optional<ClusterView> group(int number) throws InterruptedException {
+        try (DistributedConfigStore store = stores.apply(number)) {
+            return store.read(Deadline.after(time, READ_TIMEOUT))
+                            instanceof ReadResult.Seen(ClusterView view)
+                    ? Optional.of(view)
+                    : Optional.empty();
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
         }
     }
 

@@ -224,7 +224,7 @@ final class AgentSettings {
                 local(
                                 "restapi.cafile",
                                 OPTIONAL_FILE,
-                                "CA certificates used to verify client certificates.")
+                                "CA certificates used to verify client certificates, and other members unless `ctl.cacert` is set.")
                         .env("RESTAPI_CAFILE"),
                 local(
                                 "restapi.ciphers",
@@ -235,12 +235,13 @@ final class AgentSettings {
                 local(
                                 "restapi.allowlist",
                                 LISTING,
-                                "Hosts, addresses and networks allowed to send requests that change state.")
+                                "Hosts, addresses and networks allowed to send requests that change state. Default: all with a password or client certificates, otherwise the hosts of the members.")
                         .env("RESTAPI_ALLOWLIST"),
                 local(AgentKeys.RESTAPI_ALLOWLIST_INCLUDE_MEMBERS)
                         .env("RESTAPI_ALLOWLIST_INCLUDE_MEMBERS"),
                 local(AgentKeys.RESTAPI_TLS_OPTIONAL).env("RESTAPI_TLS_OPTIONAL"),
                 local(AgentKeys.RESTAPI_AUTHENTICATE_READS).env("RESTAPI_AUTHENTICATE_READS"),
+                local(AgentKeys.RESTAPI_PUBLIC_CONFIG).env("RESTAPI_PUBLIC_CONFIG"),
                 local(
                                 "restapi.trusted_origins",
                                 LISTING,
@@ -272,7 +273,7 @@ final class AgentSettings {
                 local(
                         "ctl.verify_peers",
                         choice("none", "chain", "full"),
-                        "How members verify each other's certificates: `none`, `chain` (the issuing CA) or `full` (the CA and the host name). Default: `chain` if `ctl.certfile` is set, otherwise `none`."),
+                        "How members verify each other's certificates: `none`, `chain` (the issuing CA) or `full` (the CA and the host name). Default: `chain` with `ctl.certfile`, or with a CA in `ctl.cacert` or `restapi.cafile` unless `ctl.insecure` is set; otherwise `none`."),
                 local(
                                 "ctl.cacert",
                                 OPTIONAL_FILE,

@@ -191,12 +191,17 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void credentialsAreSent() {
+    void credentialsAreSentOnlyAfterTheMemberHasIdentifiedItself() {
         bench.environment.put("PATRONI_RESTAPI_USERNAME", "admin");
         bench.environment.put("PATRONI_RESTAPI_PASSWORD", "s3cret");
         bench.members.answer("PATCH /config", 200, "{}");
+        assertThat(bench.run("pause").err()).contains("did not identify itself");
+        assertThat(bench.members.requests()).noneMatch(request -> request.contains("Basic"));
+
+        bench.members.answer(
+                "GET /patroni?cached=true", 200, "{\"patroni\": {\"scope\": \"batman\"}}");
         bench.run("pause");
-        assertThat(bench.members.requests())
+        assertThat(bench.members.commands())
                 .singleElement()
                 .asString()
                 .endsWith("as Basic YWRtaW46czNjcmV0");

@@ -98,7 +98,6 @@ public final class NodeChecks {
         }
         List<Finding> findings = findings(configuration, environment, true, found -> found);
         refuseOn(findings);
-        OpenPorts.restApi(configuration).ifPresent(findings::add);
         findings.addAll(Doctor.notices(configuration));
         return findings;
     }
@@ -142,7 +141,6 @@ public final class NodeChecks {
             return new DoctorReport(Doctor.refused(configuration), redactor);
         }
         List<Finding> findings = findings(configuration, environment, false, found -> found);
-        OpenPorts.restApi(configuration).ifPresent(findings::add);
         List<Finding> ports = new Preflight(configuration, environment).ports();
         // A running agent uses the ports itself.
         if (!ports.isEmpty() && !OwnAgent.isRunning(configuration, time)) {

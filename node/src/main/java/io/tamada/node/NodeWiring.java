@@ -11,6 +11,7 @@ import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
@@ -253,9 +254,14 @@ final class NodeWiring {
 
     /// Creates the client for the REST APIs of the members.
     static HttpPeerClient peers(LocalConfiguration local) throws IOException {
-        return new HttpPeerClient(
-                PeerSettings.of(
-                        local.document().section("ctl"), local.document().section("restapi")));
+        HttpPeerClient client =
+                new HttpPeerClient(
+                        PeerSettings.of(
+                                local.document().section("ctl"),
+                                local.document().section("restapi")));
+        // The password must not reach another cluster before the first read of the DCS.
+        client.expectCluster(local.scope(), ClusterView.EMPTY);
+        return client;
     }
 
     /// Opens the DCS for this member.

@@ -7,6 +7,7 @@ import io.tamada.configuration.LocalConfiguration;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.node.doctor.Doctor;
@@ -290,8 +291,6 @@ final class RunningNode implements HostProgram {
         }
         TagConflicts.of(next.tags())
                 .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, conflict));
-        OpenPorts.restApi(next)
-                .ifPresent(open -> LOG.log(System.Logger.Level.WARNING, open.toString()));
         live.use(next);
         peers.use(nextPeers);
         rehearsals.reloaded();
@@ -315,6 +314,11 @@ final class RunningNode implements HostProgram {
         if (citus != null) {
             citus.hear(event);
         }
+    }
+
+    @Override
+    public Optional<ClusterView> group(int number) throws InterruptedException {
+        return citus == null ? Optional.empty() : citus.group(number);
     }
 
     @Override

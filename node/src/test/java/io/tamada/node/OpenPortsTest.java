@@ -7,10 +7,8 @@ import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.testkit.ShelfConfiguration;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,25 +23,6 @@ class OpenPortsTest {
                         Map.of(),
                         DcsProviders.visibleTo(getClass().getClassLoader()))
                 .read();
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "listen: '0.0.0.0:1'                                            | true",
-                "listen: ':1', allowlist: []                                    | true",
-                "listen: '10.0.0.1:1', verify_client: required                  | true",
-                "listen: '10.0.0.1:1', certfile: c                              | true",
-                "listen: '10.0.0.1:1', certfile: c, verify_client: optional     | false",
-                "listen: '*:1', authentication: {username: u, password: p}      | false",
-                "listen: '*:1', allowlist: [10.0.0.0/24]                        | false",
-                "listen: '127.0.0.2:1'                                          | false",
-                "listen: '::1:1'                                                | false"
-            })
-    void theRestApi(String section, boolean open) {
-        assertThat(OpenPorts.restApi(read("restapi: {" + section + "}")).isPresent())
-                .isEqualTo(open);
     }
 
     @ParameterizedTest
@@ -67,14 +46,5 @@ class OpenPortsTest {
                                 .filter(found -> found.severity() == Finding.Severity.REFUSED)
                                 .anyMatch(found -> found.path().equals("raft.password")))
                 .isEqualTo(open);
-    }
-
-    @Test
-    void theDoctorWarns() throws IOException {
-        Practice practice = new Practice(directory.resolve("node"));
-        practice.edit("restapi:\n  listen: 127.0.0.2", "restapi:\n  listen: 0.0.0.0");
-
-        assertThat(practice.examine().toString()).contains("without authentication");
-        assertThat(practice.code).isEqualTo(3);
     }
 }

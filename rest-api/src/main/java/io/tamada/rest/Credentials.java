@@ -1,9 +1,9 @@
 package io.tamada.rest;
 
+import io.tamada.dcs.peer.MemberLogin;
 import io.tamada.ha.model.ConfigDocument;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /// A user name and password for basic authentication. The password is never displayed.
@@ -37,17 +37,16 @@ public record Credentials(String user, String password) {
                 both.toString().substring(0, colon), both.toString().substring(colon + 1));
     }
 
-    /// Returns the value of the `Authorization` header.
-    String header() {
-        return "Basic "
-                + Base64.getEncoder()
-                        .encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+    /// Returns `user:password`.
+    String joined() {
+        return user + ":" + password;
     }
 
     /// Compares these credentials with an `Authorization` header in constant time.
     public boolean match(String header) {
         return MessageDigest.isEqual(
-                header().getBytes(StandardCharsets.UTF_8), header.getBytes(StandardCharsets.UTF_8));
+                MemberLogin.header(joined()).getBytes(StandardCharsets.UTF_8),
+                header.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tamada.rest;
 
 import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.ClusterView;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,12 @@ public interface HostProgram {
     ///
     /// @param event the request body as received
     default void groupEvent(Map<String, @Nullable Object> event) throws InterruptedException {}
+
+    /// Reads another Citus group from the DCS, so that the events of its members are recognized.
+    /// Empty without Citus, and if the DCS does not respond within a few seconds.
+    default Optional<ClusterView> group(int number) throws InterruptedException {
+        return Optional.empty();
+    }
 
     /// Pauses this member's connection poolers before the leader stops PostgreSQL. Returns when
     /// they are paused or their timeout expires.

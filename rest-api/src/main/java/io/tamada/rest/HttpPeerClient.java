@@ -3,6 +3,8 @@ package io.tamada.rest;
 import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.UrlHost;
 import io.tamada.dcs.peer.MemberIdentity;
+import io.tamada.dcs.peer.MemberLogin;
+import io.tamada.dcs.peer.MemberLogin.Unidentified;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberName;
@@ -62,7 +64,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     private final AtomicLong nextWarmingNanos;
     private final HttpLine client;
     private final ExecutorService threads;
-    private final @Nullable String authorization;
+    private final MemberLogin login;
     private volatile MemberIdentity cluster = MemberIdentity.UNKNOWN;
 
     /// Creates a client.
@@ -80,7 +82,10 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         threads = PlatformThreads.pool("peers");
         client = new HttpLine(ClientTls.context(settings, time), CONNECT_TIMEOUT);
         Credentials credentials = settings.credentials();
-        authorization = credentials == null ? null : credentials.header();
+        login =
+                new MemberLogin(
+                        credentials == null ? null : credentials.joined(),
+                        settings.verifiesPeers());
     }
 
     @Override
@@ -94,7 +99,6 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         return all(
                 peers,
                 by,
-                Retry.NEVER,
                 peer -> builder(peer.apiUrl() + "?" + ReadEndpoints.FRESH, null).GET(),
                 response -> PeerDocuments.answer(response.body()),
                 PeerAnswer.Silent::new);
@@ -103,7 +107,17 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     @Override
     public Map<MemberName, Consent> failsafe(FailsafePing ping, Collection<Peer> peers, Deadline by)
             throws InterruptedException {
-        return consents("POST", PeerDocuments.ping(ping), peers, by);
+        Peer self = new Peer(ping.name(), ping.apiUrl());
+        return consents("POST", PeerDocuments.ping(ping), peers, by, peer -> listing(self, peer));
+    }
+
+    /// Patroni queries its server for its status, and a hung one must not cost the primary a
+    /// consent. Its failsafe list comes from memory, and identifies it if it has both members at
+    /// their addresses.
+    private static List<MemberLogin.Question> listing(Peer self, Peer peer) {
+        return List.of(
+                new MemberLogin.Question(
+                        "/failsafe", body -> PeerDocuments.lists(body, List.of(self, peer))));
     }
 
     /// Uses `PUT`, which Patroni rejects, so a Patroni member does not vote. It would treat a
@@ -111,16 +125,21 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     @Override
     public Map<MemberName, Consent> votes(Candidacy candidacy, Collection<Peer> peers, Deadline by)
             throws InterruptedException {
-        return consents("PUT", PeerDocuments.candidacy(candidacy), peers, by);
+        return consents("PUT", PeerDocuments.candidacy(candidacy), peers, by, _ -> List.of());
     }
 
     private Map<MemberName, Consent> consents(
-            String method, String body, Collection<Peer> peers, Deadline by)
+            String method,
+            String body,
+            Collection<Peer> peers,
+            Deadline by,
+            Function<Peer, List<MemberLogin.Question>> questions)
             throws InterruptedException {
         return all(
                 peers,
                 by,
                 Retry.ONCE,
+                questions,
                 peer ->
                         builder(peer.apiUrl(), "/failsafe")
                                 .header("Content-Type", "application/json")
@@ -138,7 +157,6 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         return all(
                         List.of(peer),
                         by,
-                        Retry.NEVER,
                         p -> builder(p.apiUrl(), "/liveness").GET(),
                         _ -> true,
                         _ -> false)
@@ -178,7 +196,6 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         return all(
                 peers,
                 by,
-                Retry.NEVER,
                 peer -> builder(peer.apiUrl(), path).GET(),
                 response ->
                         response.headers()
@@ -203,7 +220,6 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         return all(
                         List.of(to),
                         by,
-                        Retry.NEVER,
                         peer ->
                                 builder(peer.apiUrl(), path)
                                         .header("Content-Type", "application/json")
@@ -225,15 +241,10 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     }
 
     /// @param path replaces the path of the URL; null to keep it
-    private HttpRequest.Builder builder(String url, @Nullable String path) {
+    private static HttpRequest.Builder builder(String url, @Nullable String path) {
         URI uri = URI.create(url);
-        HttpRequest.Builder builder =
-                HttpRequest.newBuilder(path == null ? uri : uri.resolve(path))
-                        .header("User-Agent", "Tamada/" + ProductVersion.OWN);
-        if (authorization != null) {
-            builder.header("Authorization", authorization);
-        }
-        return builder;
+        return HttpRequest.newBuilder(path == null ? uri : uri.resolve(path))
+                .header("User-Agent", "Tamada/" + ProductVersion.OWN);
     }
 
     /// Whether a request is retried after a lost connection. The HTTP client retries only
@@ -244,12 +255,23 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         ONCE
     }
 
+    private <T> Map<MemberName, T> all(
+            Collection<Peer> peers,
+            Deadline by,
+            Function<Peer, HttpRequest.Builder> request,
+            Function<HttpResponse<String>, T> read,
+            Function<String, T> failure)
+            throws InterruptedException {
+        return all(peers, by, Retry.NEVER, _ -> List.of(), request, read, failure);
+    }
+
     /// Sends a request to every peer, waits until the deadline, and cancels the requests still in
     /// flight.
     private <T> Map<MemberName, T> all(
             Collection<Peer> peers,
             Deadline by,
             Retry retry,
+            Function<Peer, List<MemberLogin.Question>> questions,
             Function<Peer, HttpRequest.Builder> request,
             Function<HttpResponse<String>, T> read,
             Function<String, T> failure)
@@ -269,6 +291,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                                     sendTo(
                                             peer.name(),
                                             request.apply(new Peer(peer.name(), url.toString())),
+                                            questions.apply(peer),
                                             by,
                                             retry,
                                             exchanges)));
@@ -286,26 +309,33 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         }
     }
 
-    /// Fails with [Misdirected] if someone else has the member's address.
+    /// Fails with [Unidentified] if someone else has the member's address.
     private CompletableFuture<HttpResponse<String>> sendTo(
             MemberName member,
             HttpRequest.Builder request,
+            List<MemberLogin.Question> questions,
             Deadline by,
             Retry retry,
             Queue<CompletableFuture<?>> exchanges) {
+        MemberLogin.Line line =
+                each -> send(HttpRequest.newBuilder(each, (_, _) -> true), by, retry, exchanges);
         if (cluster.equals(MemberIdentity.UNKNOWN)) {
-            return send(request, by, retry, exchanges);
+            return login.send(request.build(), cluster.named(member), line, questions);
         }
         // Each Citus group has a system identifier of its own.
         boolean otherGroup = request.build().uri().getPath().equals("/citus");
         MemberIdentity wanted = (otherGroup ? cluster.withAnyData() : cluster).named(member);
-        return send(request.header(MemberIdentity.HEADER, wanted.header()), by, retry, exchanges)
+        return login.send(
+                        request.header(MemberIdentity.HEADER, wanted.header()).build(),
+                        wanted,
+                        line,
+                        questions)
                 .thenCompose(response ->
                         responder(response, by, exchanges)
                                 .thenApply(found -> {
                                     if (response.statusCode() == MemberIdentity.MISDIRECTED
                                             || found.contradicts(wanted)) {
-                                        throw new Misdirected(wanted);
+                                        throw new Unidentified(wanted.misdirected());
                                     }
                                     return response;
                                 }));
@@ -328,14 +358,6 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                         exchanges)
                 .thenApply(status -> MemberIdentity.ofStatus(status.body()))
                 .exceptionally(_ -> MemberIdentity.UNKNOWN);
-    }
-
-    private static final class Misdirected extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        Misdirected(MemberIdentity wanted) {
-            super(wanted.misdirected());
-        }
     }
 
     /// @param exchanges receives the requests that must be cancelled
@@ -380,7 +402,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             return failure.apply(
                     switch (cause) {
-                        case Misdirected _ -> Errors.text(cause);
+                        case Unidentified _ -> Errors.text(cause);
                         case ConnectException _
                                 when cause.getCause() instanceof UnresolvedAddressException ->
                                 "unknown host";

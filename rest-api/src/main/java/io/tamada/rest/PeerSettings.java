@@ -1,6 +1,8 @@
 package io.tamada.rest;
 
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Values;
+import io.tamada.ha.settings.AgentKeys;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -36,30 +38,41 @@ public record PeerSettings(
 
     /// Parses the `ctl` section, falling back to `restapi` for unset values.
     ///
-    /// By default, as in Patroni, peer certificates are verified only if a client certificate is
-    /// configured, and host names are not checked. `ctl.verify_peers` (`none`, `chain`, `full`)
-    /// sets the mode explicitly.
+    /// By default, the chain of a peer's certificate is verified if a CA or a client certificate is
+    /// configured, and host names are not checked. As in Patroni, `ctl.insecure` turns that off
+    /// only without a client certificate. `ctl.verify_peers` (`none`, `chain`, `full`) sets the
+    /// mode explicitly.
     ///
     /// @throws IllegalArgumentException if a value is invalid; the message gives the setting, its
     ///   value and the valid values
     public static PeerSettings of(ConfigDocument ctl, ConfigDocument restapi) {
         Credentials own = Credentials.of("ctl", ctl);
         Path certfile = path(ctl, "certfile");
-        Path cafile = path(ctl, "cacert");
+        Path cacert = path(ctl, "cacert");
+        Path cafile = cacert != null ? cacert : path(restapi, "cafile");
+        boolean insecure =
+                Values.bool(ctl.at(AgentKeys.CTL_INSECURE.leaf()))
+                        .orElse(AgentKeys.CTL_INSECURE.defaultValue());
         Object password = ctl.at("keyfile_password");
         return new PeerSettings(
                 own != null ? own : Credentials.of("restapi", restapi),
                 certfile,
                 path(ctl, "keyfile"),
                 password == null ? null : password.toString(),
-                cafile != null ? cafile : path(restapi, "cafile"),
-                verification(ctl, certfile != null));
+                cafile,
+                verification(ctl, certfile != null || (cafile != null && !insecure)));
     }
 
-    private static Verification verification(ConfigDocument ctl, boolean withCertificate) {
+    /// Anybody can get a certificate from a CA in the platform's trust store, for some host name.
+    boolean verifiesPeers() {
+        return verification == Verification.FULL
+                || (verification == Verification.CHAIN && cafile != null);
+    }
+
+    private static Verification verification(ConfigDocument ctl, boolean byDefault) {
         Object raw = ctl.at("verify_peers");
         if (raw == null) {
-            return withCertificate ? Verification.CHAIN : Verification.NONE;
+            return byDefault ? Verification.CHAIN : Verification.NONE;
         }
         return switch (raw.toString().toLowerCase(Locale.ROOT)) {
             case "none" -> Verification.NONE;

@@ -10,9 +10,11 @@ import io.tamada.ha.port.PlatformThreads;
 import io.tamada.rest.auth.AuthRateLimiter;
 import io.tamada.rest.auth.Authorization;
 import io.tamada.rest.auth.HostNames;
+import io.tamada.rest.auth.Insiders;
 import io.tamada.rest.endpoint.Admission;
 import io.tamada.rest.endpoint.HealthCheck;
 import io.tamada.rest.endpoint.Routes;
+import io.tamada.rest.endpoint.Senders;
 import io.tamada.rest.http.CipherSuites;
 import io.tamada.rest.http.HttpTransport;
 import io.tamada.rest.http.Request;
@@ -44,6 +46,7 @@ public final class RestServer implements AutoCloseable {
     private final Admission admission;
     private final ExecutorService lookUps;
     private final HostNames names;
+    private final Senders senders;
     private final AuthRateLimiter rateLimiter;
     private volatile HttpTransport transport;
     private RestSettings settings;
@@ -58,6 +61,12 @@ public final class RestServer implements AutoCloseable {
         this.settings = settings;
         this.lookUps = PlatformThreads.pool("rest-names");
         this.names = new HostNames(node.time(), lookUps);
+        this.senders =
+                new Senders(
+                        node,
+                        program,
+                        new Insiders(node, names, lookUps),
+                        settings.limits().bodyBytesMax());
         this.rateLimiter = new AuthRateLimiter(node.time());
         this.routes = new Routes(node, settings, program);
         this.admission = new Admission(settings.limits().bodyBytesMax());
@@ -86,7 +95,13 @@ public final class RestServer implements AutoCloseable {
 
     private Authorization authorization(RestSettings with, RestTransition transition) {
         Authorization result =
-                new Authorization(with, transition.accepted(with), names, rateLimiter);
+                new Authorization(
+                        with,
+                        transition.accepted(with),
+                        transition.publicConfig(),
+                        names,
+                        senders.insiders(),
+                        rateLimiter);
         result.problems().forEach(problem -> LOG.log(Level.WARNING, problem));
         return result;
     }
@@ -176,6 +191,11 @@ public final class RestServer implements AutoCloseable {
         return transport.address();
     }
 
+    /// Handles a request as the listener would.
+    synchronized Response answer(Request request) {
+        return answer(request, authorization);
+    }
+
     /// A request for another member is refused before its password counts as a failed login.
     private Response answer(Request request, Authorization by) {
         String recipient = request.recipient();
@@ -194,7 +214,7 @@ public final class RestServer implements AutoCloseable {
                                         MemberIdentity.MISDIRECTED,
                                         "The request is for another member or cluster"))
                         : routed(request, by);
-        return response.with(MemberIdentity.HEADER, "checked");
+        return response.with(MemberIdentity.HEADER, MemberIdentity.CHECKED);
     }
 
     private Response routed(Request request, Authorization by) {
@@ -232,6 +252,9 @@ public final class RestServer implements AutoCloseable {
         Response refusal = by.refusal(route.guardOf(request), request, view);
         if (refusal != null) {
             return refusal;
+        }
+        if (by.dependsOnSender(route.guard())) {
+            return admission.answer(senders.checking(route), request);
         }
         boolean seesMore =
                 !route.forOperators().equals(route.endpoint())

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param credentials the credentials required for requests that change state; null for none
 /// @param tls the TLS settings; null for plain HTTP
 /// @param allowlist the hosts, addresses and networks that may change state; an empty list allows
-///   all
+///   all that have the credentials or a client certificate, or else only the members' hosts
 /// @param allowlistIncludeMembers whether the addresses of cluster members are added to the
 ///   allowlist
 /// @param authenticateReads whether requests that read cluster details also require authentication
@@ -110,7 +110,7 @@ public record RestSettings(
         public static final Limits DEFAULT = new Limits(1 << 20, 10);
     }
 
-    /// Returns settings for plain HTTP on this address, without access restrictions.
+    /// Returns settings for plain HTTP on this address. Only the members' hosts may change state.
     public static RestSettings on(HostPort listen) {
         return new RestSettings(
                 listen,
@@ -130,6 +130,20 @@ public record RestSettings(
     /// Returns the URL that this member publishes as `api_url` for other members.
     public String apiUrl() {
         return (tls == null ? "http://" : "https://") + connectAddress + "/patroni";
+    }
+
+    /// Whether only this host and the other members may change state and read the dynamic
+    /// configuration, because no password, client certificate or allowlist is configured.
+    public boolean admitsOnlyMembers() {
+        return credentials == null
+                && !verifiesClients()
+                && allowlist.isEmpty()
+                && !allowlistIncludeMembers;
+    }
+
+    /// Whether requests that change state need a client certificate.
+    public boolean verifiesClients() {
+        return tls != null && tls.verifyClient() != VerifyClient.NONE;
     }
 
     /// Parses the section.

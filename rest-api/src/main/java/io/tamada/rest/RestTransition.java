@@ -3,27 +3,33 @@ package io.tamada.rest;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Values;
 import io.tamada.ha.settings.AgentKeys;
+import io.tamada.ha.settings.Key;
 import java.util.List;
 import java.util.Objects;
 
-/// What the REST API accepts besides its [RestSettings], while the members and their clients are
-/// changed one at a time.
+/// What the REST API accepts besides its [RestSettings]: while the members and their clients are
+/// changed one at a time, and for clients that read the dynamic configuration without a login.
 public final class RestTransition {
     /// Nothing is being changed.
     public static final RestTransition NONE = of(ConfigDocument.EMPTY);
 
     private final String alternatePassword;
     private final boolean tlsOptional;
+    private final boolean publicConfig;
 
     private RestTransition(ConfigDocument section) {
         alternatePassword =
                 Objects.toString(section.at("authentication", "alternate_password"), "");
-        tlsOptional =
-                Values.bool(section.at(AgentKeys.RESTAPI_TLS_OPTIONAL.leaf()))
-                        .orElse(AgentKeys.RESTAPI_TLS_OPTIONAL.defaultValue());
+        tlsOptional = flag(section, AgentKeys.RESTAPI_TLS_OPTIONAL);
+        publicConfig = flag(section, AgentKeys.RESTAPI_PUBLIC_CONFIG);
     }
 
-    /// Reads `authentication.alternate_password` and `tls_optional` of the `restapi` section.
+    private static boolean flag(ConfigDocument section, Key.Flag key) {
+        return Values.bool(section.at(key.leaf())).orElse(key.defaultValue());
+    }
+
+    /// Reads `authentication.alternate_password`, `tls_optional` and `public_config` of the
+    /// `restapi` section.
     public static RestTransition of(ConfigDocument section) {
         return new RestTransition(section);
     }
@@ -37,6 +43,10 @@ public final class RestTransition {
         return alternatePassword.isBlank()
                 ? List.of(own)
                 : List.of(own, new Credentials(own.user(), alternatePassword));
+    }
+
+    boolean publicConfig() {
+        return publicConfig;
     }
 
     boolean tlsOptional() {

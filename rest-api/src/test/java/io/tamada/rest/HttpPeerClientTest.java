@@ -134,27 +134,27 @@ class HttpPeerClientTest {
 
     @Test
     void consentIsGivenToTheLetterAndWithThePassword() throws Exception {
-        List<Peer> peers = List.of(new Peer(PG1, url(server.address().getPort())));
-        assertThat(client.failsafe(PING, peers, in(Duration.ofSeconds(20))).get(PG1))
+        List<Peer> peers = List.of(new Peer(PG0, url(server.address().getPort())));
+        assertThat(client.failsafe(PING, peers, in(Duration.ofSeconds(20))).get(PG0))
                 .isInstanceOf(Consent.Denied.class);
         node.failsafeReply = new HaNode.FailsafeReply.Accepted(Lsn.of(42));
-        assertThat(client.failsafe(PING, peers, in(Duration.ofSeconds(20))).get(PG1))
+        assertThat(client.failsafe(PING, peers, in(Duration.ofSeconds(20))).get(PG0))
                 .isEqualTo(new Consent.Accepted(Lsn.of(42)));
         node.failsafeReply = new HaNode.FailsafeReply.Accepted(null);
-        assertThat(client.failsafe(PING, peers, in(Duration.ofSeconds(20))).get(PG1))
+        assertThat(client.failsafe(PING, peers, in(Duration.ofSeconds(20))).get(PG0))
                 .isEqualTo(new Consent.Accepted(null));
         assertThat(node.pings).hasSize(3).containsOnly(PING);
     }
 
     @Test
     void aVoteIsAskedForInItsOwnWay() throws Exception {
-        List<Peer> peers = List.of(new Peer(PG1, url(server.address().getPort())));
-        Candidacy candidacy = new Candidacy(PG0, Duration.ofSeconds(30));
+        List<Peer> peers = List.of(new Peer(PG0, url(server.address().getPort())));
+        Candidacy candidacy = new Candidacy(PG1, Duration.ofSeconds(30));
         node.failsafeReply = new HaNode.FailsafeReply.Bound("it lets pg2 go on");
-        assertThat(client.votes(candidacy, peers, in(Duration.ofSeconds(20))).get(PG1))
+        assertThat(client.votes(candidacy, peers, in(Duration.ofSeconds(20))).get(PG0))
                 .isEqualTo(new Consent.Denied("responded with 409 it lets pg2 go on"));
         node.failsafeReply = new HaNode.FailsafeReply.Accepted(null);
-        assertThat(client.votes(candidacy, peers, in(Duration.ofSeconds(20))).get(PG1))
+        assertThat(client.votes(candidacy, peers, in(Duration.ofSeconds(20))).get(PG0))
                 .isEqualTo(new Consent.Accepted(null));
         assertThat(node.candidacies).hasSize(2).containsOnly(candidacy);
         assertThat(node.pings).isEmpty();
@@ -162,10 +162,11 @@ class HttpPeerClientTest {
 
     @Test
     void consentIsAskedForOnceMoreOverANewConnection() throws Exception {
-        try (ServerSocket shaky =
-                peer("", "HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\nAccepted")) {
+        try (HttpPeerClient anonymous = new HttpPeerClient(PeerSettings.NONE);
+                ServerSocket shaky =
+                        peer("", "HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\nAccepted")) {
             List<Peer> peers = List.of(new Peer(PG1, url(shaky.getLocalPort())));
-            assertThat(client.failsafe(PING, peers, in(Duration.ofSeconds(20))).get(PG1))
+            assertThat(anonymous.failsafe(PING, peers, in(Duration.ofSeconds(20))).get(PG1))
                     .isEqualTo(new Consent.Accepted(null));
         }
         try (ServerSocket lost = peer("")) {

@@ -92,7 +92,13 @@ class RestSettingsTest {
                 ConfigDocument.of(
                         Map.of("auth", "u:p", "cafile", "ca", "certfile", "not for clients"));
         PeerSettings plain = PeerSettings.of(ConfigDocument.EMPTY, restapi);
-        assertThat(plain.verification()).isEqualTo(Verification.NONE);
+        assertThat(plain.verification()).isEqualTo(Verification.CHAIN);
+        assertThat(PeerSettings.of(ConfigDocument.EMPTY, ConfigDocument.EMPTY).verification())
+                .isEqualTo(Verification.NONE);
+        assertThat(
+                        PeerSettings.of(ConfigDocument.of(Map.of("insecure", true)), restapi)
+                                .verification())
+                .isEqualTo(Verification.NONE);
         assertThat(plain.credentials()).isEqualTo(new Credentials("u", "p"));
         assertThat(plain.cafile()).hasToString("ca");
         assertThat(plain.certfile()).isNull();

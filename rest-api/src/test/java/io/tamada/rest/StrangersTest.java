@@ -15,14 +15,7 @@ import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PeerClient.FailsafePing;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Writer;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -123,39 +116,14 @@ class StrangersTest {
                 {"xlog": {"location": 9}, "database_system_identifier": "%s", "patroni": {"scope": "%s", "name": "%s"}}
                 """
                         .formatted(id, scope, name);
-        try (ServerSocket patroni = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            Thread.startVirtualThread(() -> serve(patroni, status));
-            Peer peer = peer("pg0", patroni.getLocalPort());
+        try (OtherServer patroni = new OtherServer()) {
+            patroni.serve(200, request -> request.equals("GET /patroni") ? status : "Accepted");
+            Peer peer = peer("pg0", patroni.port());
             assertThat(client.ask(List.of(peer), soon()).get(peer.name()))
                     .isInstanceOf(right ? PeerAnswer.Answered.class : PeerAnswer.Silent.class);
             assertThat(client.failsafe(PING, List.of(peer), soon()).get(peer.name()))
                     .isInstanceOf(right ? Consent.Accepted.class : Consent.Denied.class);
             assertThat(client.isAlive(peer, soon())).isEqualTo(right);
-        }
-    }
-
-    private static void serve(ServerSocket listener, String status) {
-        while (!listener.isClosed()) {
-            try (Socket socket = listener.accept()) {
-                var request =
-                        new BufferedReader(
-                                new InputStreamReader(
-                                        socket.getInputStream(), StandardCharsets.UTF_8));
-                String body =
-                        String.valueOf(request.readLine()).startsWith("GET /patroni")
-                                ? status
-                                : "Accepted";
-                socket.getOutputStream()
-                        .write(
-                                ("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: "
-                                                + body.length()
-                                                + "\r\n\r\n"
-                                                + body)
-                                        .getBytes(StandardCharsets.UTF_8));
-                request.transferTo(Writer.nullWriter());
-            } catch (IOException e) {
-                // The client or the listener was closed.
-            }
         }
     }
 

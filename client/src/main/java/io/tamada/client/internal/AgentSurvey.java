@@ -38,7 +38,7 @@ public final class AgentSurvey {
     public AgentSurvey(ClusterDcs cluster, MemberApi api) {
         this.cluster = cluster;
         this.settings = cluster.settings();
-        this.api = api;
+        this.api = api.among(cluster.name());
     }
 
     /// Returns null if no agent of the cluster responds. With Citus, it has the configured group.

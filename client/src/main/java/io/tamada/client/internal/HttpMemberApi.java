@@ -7,6 +7,8 @@ import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.UrlHost;
 import io.tamada.dcs.peer.MemberIdentity;
+import io.tamada.dcs.peer.MemberLogin;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
@@ -17,12 +19,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,6 +36,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     private final RestAccess access;
+    private final MemberLogin login;
     private final InputNames names;
     private final ProgressListener progress;
     private final TimeSource time;
@@ -55,6 +57,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             TimeSource time,
             Duration connectTimeout) {
         this.access = access;
+        this.login = new MemberLogin(access.credentials(), !access.insecure());
         this.names = names;
         this.progress = progress;
         this.time = time;
@@ -85,7 +88,14 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             @Nullable String path,
             @Nullable Object body,
             Duration timeout) {
-        return call(MemberIdentity.UNKNOWN, member, method, path, body, timeout);
+        return call(
+                MemberIdentity.UNKNOWN.named(member.name()), member, method, path, body, timeout);
+    }
+
+    @Override
+    public MemberApi among(String scope) {
+        return (member, method, path, body, timeout) ->
+                call(MemberIdentity.ofCluster(scope, null), member, method, path, body, timeout);
     }
 
     @Override
@@ -140,42 +150,84 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                     "%s has published an invalid REST API address: %s"
                             .formatted(member.name(), url));
         }
-        return send(request, member, timeout, method.equals("GET"));
+        try {
+            HttpResponse<String> response =
+                    login.send(request, recipient, line(request, member, timeout), List.of())
+                            .join();
+            return new RestReply.Answered(response.statusCode(), response.body().strip());
+        } catch (CompletionException e) {
+            return switch (e.getCause()) {
+                case NoAnswer failure -> failure.reply;
+                case MemberLogin.Unidentified failure ->
+                        new RestReply.Unreachable(Errors.text(failure));
+                case RuntimeException failure -> throw failure;
+                case null, default -> throw e;
+            };
+        }
+    }
+
+    /// Returns a line that waits for each response. A command has not been sent if a read before it
+    /// gets no response.
+    private MemberLogin.Line line(HttpRequest request, MemberStatus member, Duration timeout) {
+        return each -> {
+            boolean before = !each.method().equals(request.method());
+            Duration limit = before && timeout.compareTo(SHORT) > 0 ? SHORT : timeout;
+            try {
+                return CompletableFuture.completedFuture(
+                        send(each, member, limit, each.method().equals("GET")));
+            } catch (NoAnswer e) {
+                return CompletableFuture.failedFuture(
+                        before ? new NoAnswer(new RestReply.Unreachable(e.reply.details())) : e);
+            }
+        };
+    }
+
+    private static final class NoAnswer extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final transient RestReply reply;
+
+        NoAnswer(RestReply reply) {
+            this.reply = reply;
+        }
     }
 
     /// @param idempotent whether the request may be sent twice
-    private RestReply send(
-            HttpRequest request, MemberStatus member, Duration timeout, boolean idempotent) {
+    private HttpResponse<String> send(
+            HttpRequest request, MemberStatus member, Duration timeout, boolean idempotent)
+            throws NoAnswer {
         CompletableFuture<HttpResponse<String>> pending = client().start(request, Json.LENGTH_MAX);
         try {
-            HttpResponse<String> response = await(pending, member, timeout);
-            return new RestReply.Answered(response.statusCode(), response.body().strip());
+            return await(pending, member, timeout);
         } catch (ExecutionException e) {
             RestReply failed = failed(e.getCause() == null ? e : e.getCause(), request.uri());
             // The member may have closed an idle connection; the retry uses a new one.
-            return idempotent && failed instanceof RestReply.NoResponse
-                    ? send(request, member, timeout, false)
-                    : failed;
+            if (idempotent && failed instanceof RestReply.NoResponse) {
+                return send(request, member, timeout, false);
+            }
+            throw new NoAnswer(failed);
         } catch (TimeoutException e) {
-            return new RestReply.NoResponse(
-                    "%s did not respond within %d seconds%s"
-                            .formatted(
-                                    member.name(),
-                                    timeout.toSeconds(),
-                                    request.method().equals("GET")
-                                            ? ""
-                                            : "; it may still execute the request"));
+            throw new NoAnswer(
+                    new RestReply.NoResponse(
+                            "%s did not respond within %d seconds%s"
+                                    .formatted(
+                                            member.name(),
+                                            timeout.toSeconds(),
+                                            request.method().equals("GET")
+                                                    ? ""
+                                                    : "; it may still execute the request")));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new RestReply.NoResponse(
-                    "interrupted while " + member.name() + " was processing the request");
+            throw new NoAnswer(
+                    new RestReply.NoResponse(
+                            "interrupted while " + member.name() + " was processing the request"));
         } finally {
             pending.cancel(true);
             progress.waiting("");
         }
     }
 
-    private HttpRequest request(
+    private static HttpRequest request(
             MemberIdentity recipient,
             URI base,
             String method,
@@ -192,10 +244,6 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                                         : BodyPublishers.ofString(Json.spaced(body)));
         if (body != null) {
             builder.header("Content-Type", "application/json");
-        }
-        if (access.credentials() != null) {
-            byte[] bytes = access.credentials().getBytes(StandardCharsets.UTF_8);
-            builder.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(bytes));
         }
         return builder.build();
     }

@@ -25,6 +25,11 @@ public interface MemberApi {
         return this;
     }
 
+    /// Returns an API for addresses at which any member of this cluster may respond.
+    default MemberApi among(String scope) {
+        return this;
+    }
+
     /// The timeout for requests that return immediately.
     Duration SHORT = Duration.ofSeconds(10);
 

@@ -22,6 +22,9 @@ public record MemberIdentity(String scope, String name, String systemId) {
     /// Names the recipient of a request. The response has it too, if the recipient has checked it.
     public static final String HEADER = "Tamada-Recipient";
 
+    /// The value of the [#HEADER] in a response.
+    public static final String CHECKED = "checked";
+
     /// The HTTP status with which any other member refuses the request.
     public static final int MISDIRECTED = 421;
 

@@ -482,7 +482,7 @@ class ConsoleTest {
     private static void awaitConfiguration(Member member, Predicate<String> expected) {
         Eventually.await(
                 "the change arrived at " + member.name(),
-                () -> expected.test(member.rest().get("/config").body()));
+                () -> expected.test(member.rest().read("/config")));
     }
 
     private void awaitMessage(String part) throws IOException {

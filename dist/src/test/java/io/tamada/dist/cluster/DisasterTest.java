@@ -350,7 +350,7 @@ class DisasterTest {
         Eventually.await(
                 "the dynamic configuration is back",
                 PATIENCE,
-                () -> cluster.awaitPrimary().rest().get("/config").body().contains("12345"));
+                () -> cluster.awaitPrimary().rest().read("/config").contains("12345"));
     }
 
     /// Returns the time just before the deletion.

@@ -103,7 +103,7 @@ class EarlierReleasesTest {
             Verdicts.awaitRecovery(cluster);
         }
         assertThat(writes.lost()).isEmpty();
-        assertThat(cluster.awaitPrimary().rest().get("/config").body()).contains("123456789");
+        assertThat(cluster.awaitPrimary().rest().read("/config")).contains("123456789");
         assertThat(today.control(first, "", "history").output()).contains(upgraded.name());
     }
 

@@ -156,6 +156,12 @@ public final class AgentKeys {
                     false,
                     "Also requires authentication for reads. Unauthenticated health checks get the status code without a body.");
 
+    public static final Flag RESTAPI_PUBLIC_CONFIG =
+            new Flag(
+                    "restapi.public_config",
+                    false,
+                    "Makes `GET /config` an ordinary read, which shows any secret in the dynamic configuration. Otherwise it needs what a change needs.");
+
     /// When the backlog is full, a client retries only after a second. Any burst of health checks
     /// fills Patroni's backlog of five.
     public static final Amount RESTAPI_REQUEST_QUEUE_SIZE =

@@ -40,8 +40,6 @@ final class ConfigurationCheck implements Check {
                     switch (finding.path()) {
                         case "bootstrap.dcs" ->
                                 "the agent adjusts such a value; for example, a leader must have time for two renewal attempts before its lease expires";
-                        case "restapi.listen" ->
-                                "any client that reaches the port can trigger a switchover and change the configuration";
                         default -> "the setting may not have the intended effect";
                     };
         };

@@ -20,6 +20,7 @@ public final class Doctor {
                     new SecretsCheck(),
                     new TlsCheck(),
                     new CertificateUseCheck(),
+                    new RestAccessCheck(),
                     new LoopbackCheck(),
                     new TransitionCheck(),
                     new AccessCheck(),
@@ -51,10 +52,11 @@ public final class Doctor {
     /// Returns warnings about what would keep other hosts from connecting. They need neither the
     /// DCS nor a server, and prevent no start or reload.
     public static List<Finding> notices(LocalConfiguration local) {
-        return Stream.concat(
-                        LoopbackCheck.flaws(local, DiagnosticContext.partnerHosts(local)).stream(),
-                        CertificateUseCheck.flaws(local, local.document().section("postgresql"))
-                                .stream())
+        return Stream.of(
+                        LoopbackCheck.flaws(local, DiagnosticContext.partnerHosts(local)),
+                        CertificateUseCheck.flaws(local, local.document().section("postgresql")),
+                        RestAccessCheck.flaws(local))
+                .flatMap(List::stream)
                 .map(flaw -> flaw.notice(local))
                 .toList();
     }

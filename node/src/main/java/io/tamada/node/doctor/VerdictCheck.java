@@ -59,6 +59,7 @@ final class VerdictCheck implements Check {
         try (HttpPeerClient client =
                 new HttpPeerClient(
                         PeerSettings.of(local.section("ctl"), local.section("restapi")))) {
+            client.expectCluster(context.local().scope(), ClusterView.EMPTY);
             return client.forward(
                                     new Peer(context.local().name(), url),
                                     "GET",

@@ -18,13 +18,30 @@ public final class Authorization {
         OPEN,
         /// Reads cluster details. Unrestricted unless `authenticate_reads` is on.
         READS_DETAILS,
+        /// Reads the dynamic configuration, which can contain secrets. Needs what a change needs,
+        /// unless `public_config` is on.
+        READS_CONFIG,
         CHANGES_STATE,
+        /// Events that the members of another Citus group send.
+        GROUP_EVENT,
         /// Failsafe requests between members. The DCS is unreachable then, so an allowlist that
         /// consists only of members is unreliable.
         FAILSAFE
     }
 
+    /// The response to a client that is refused by default.
+    public static Response outsider(Request request) {
+        return Response.text(
+                403,
+                "Access is denied: "
+                        + request.remote().getHostAddress()
+                        + " is not the host of a member. To allow other hosts, set"
+                        + " restapi.authentication, restapi.verify_client or restapi.allowlist");
+    }
+
     private final RestSettings settings;
+    private final boolean publicConfig;
+    private final Insiders insiders;
     private final List<Credentials> accepted;
     private final Allowlist allowed;
     private final MemberAddresses members;
@@ -36,10 +53,14 @@ public final class Authorization {
     public Authorization(
             RestSettings settings,
             List<Credentials> accepted,
+            boolean publicConfig,
             HostNames names,
+            Insiders insiders,
             AuthRateLimiter rateLimiter) {
         this.settings = settings;
         this.accepted = accepted;
+        this.publicConfig = publicConfig;
+        this.insiders = insiders;
         this.members = new MemberAddresses(names);
         this.allowed = new Allowlist(settings.allowlist(), names);
         this.origins = new OriginValidator(settings);
@@ -56,6 +77,9 @@ public final class Authorization {
     /// @param view the last cluster state read from the DCS, regardless of its age
     public @Nullable Response refusal(Guard guard, Request request, @Nullable ClusterView view)
             throws InterruptedException {
+        if (guard == Guard.READS_CONFIG) {
+            return refusal(publicConfig ? Guard.READS_DETAILS : Guard.CHANGES_STATE, request, view);
+        }
         if (guard == Guard.OPEN
                 || (guard == Guard.READS_DETAILS && !settings.authenticateReads())) {
             return null;
@@ -69,13 +93,21 @@ public final class Authorization {
                 return Response.text(403, "Access is denied");
             }
         }
-        RestSettings.Tls tls = settings.tls();
-        if (tls != null
-                && tls.verifyClient() != RestSettings.VerifyClient.NONE
-                && !request.clientCertificate()) {
+        if (guard == Guard.CHANGES_STATE
+                && settings.admitsOnlyMembers()
+                && !insiders.include(request.remote(), view)) {
+            return outsider(request);
+        }
+        if (settings.verifiesClients() && !request.clientCertificate()) {
             return Response.text(403, "client certificate required");
         }
         return accepted.isEmpty() ? null : passwordRefusal(guard, request, view);
+    }
+
+    /// Whether [#refusal] leaves it to the caller to check the sender that the body names.
+    public boolean dependsOnSender(Guard guard) {
+        return settings.admitsOnlyMembers()
+                && (guard == Guard.FAILSAFE || guard == Guard.GROUP_EVENT);
     }
 
     private @Nullable Response passwordRefusal(

@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -29,6 +30,7 @@ public final class HostNames {
     private final TimeSource time;
     private final Executor threads;
     private final Map<String, Known> byName = new ConcurrentHashMap<>();
+    private final Set<String> refreshing = ConcurrentHashMap.newKeySet();
 
     /// @param threads runs the lookups, which cannot be interrupted
     public HostNames(TimeSource time, Executor threads) {
@@ -57,6 +59,27 @@ public final class HostNames {
             byName.put(host, known);
         }
         return known.addresses();
+    }
+
+    /// Like [#of], but returns immediately, and leaves a lookup that is due to the background.
+    List<InetAddress> lastKnown(String host) {
+        InetAddress literal = Networks.address(host);
+        if (literal != null) {
+            return List.of(literal);
+        }
+        if (refreshing.add(host)) {
+            threads.execute(() -> {
+                try {
+                    var _ = of(host);
+                } catch (InterruptedException _) {
+                    // The server was closed.
+                } finally {
+                    refreshing.remove(host);
+                }
+            });
+        }
+        Known known = byName.get(host);
+        return known == null ? List.of() : known.addresses();
     }
 
     private boolean isOver(long sinceNanos, Duration lasted) {

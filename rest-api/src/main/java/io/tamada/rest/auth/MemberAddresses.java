@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves the source addresses of the cluster members.
-final class MemberAddresses {
+public final class MemberAddresses {
 
     private final HostNames names;
 
@@ -21,13 +21,8 @@ final class MemberAddresses {
     /// Returns true if a member in the view has this address.
     boolean contain(InetAddress address, ClusterView view) throws InterruptedException {
         List<String> hosts =
-                Stream.concat(
-                                view.members().values().stream().map(MemberStatus::apiUrl),
-                                view.failsafe().value().members().values().stream())
-                        .map(MemberAddresses::host)
-                        .filter(host -> !host.isEmpty())
-                        .distinct()
-                        .toList();
+                withFailsafeList(
+                        hosts(view.members().values().stream().map(MemberStatus::apiUrl)), view);
         for (String host : hosts) {
             if (names.of(host).contains(address)) {
                 return true;
@@ -36,7 +31,24 @@ final class MemberAddresses {
         return false;
     }
 
-    private static String host(@Nullable String url) {
+    /// Returns the hosts of the members' REST APIs and servers.
+    static List<String> published(ClusterView view) {
+        return hosts(
+                view.members().values().stream()
+                        .flatMap(member -> Stream.of(member.apiUrl(), member.connUrl())));
+    }
+
+    static List<String> withFailsafeList(List<String> hosts, ClusterView view) {
+        List<String> listed = hosts(view.failsafe().value().members().values().stream());
+        return Stream.concat(hosts.stream(), listed.stream()).distinct().toList();
+    }
+
+    private static List<String> hosts(Stream<? extends @Nullable String> urls) {
+        return urls.map(MemberAddresses::host).filter(host -> !host.isEmpty()).distinct().toList();
+    }
+
+    /// Returns an empty text for an invalid URL.
+    public static String host(@Nullable String url) {
         try {
             UrlHost place = url == null ? null : UrlHost.of(URI.create(url));
             return place == null ? "" : place.host();

@@ -145,7 +145,7 @@ final class FailsafeEndpoint {
                 Boolean.TRUE.equals(body.get("majority")));
     }
 
-    private static @Nullable MemberName name(Map<String, @Nullable Object> body) {
+    static @Nullable MemberName name(Map<String, @Nullable Object> body) {
         return body.get("name") instanceof String name
                         && !name.isBlank()
                         && !name.equals(MemberName.RESERVED)

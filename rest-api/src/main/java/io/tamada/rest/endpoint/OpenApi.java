@@ -53,7 +53,7 @@ final class OpenApi {
         operation
                 .parameters()
                 .forEach(p -> parameters.add(parameter("query", p.name(), p.meaning(), false)));
-        boolean command = route.guard() == Guard.CHANGES_STATE && !route.method().equals("GET");
+        boolean command = route.guard() != Guard.FAILSAFE && !route.method().equals("GET");
         if (command) {
             parameters.add(
                     parameter(

@@ -4,6 +4,7 @@ import io.tamada.ha.HaNode;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.auth.Authorization.Guard;
+import io.tamada.rest.auth.OwnHost;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.util.ArrayList;
@@ -216,9 +217,12 @@ public final class Routes implements AutoCloseable {
     }
 
     private void configuration(ConfigEndpoint config) {
-        read(
+        add(
+                "GET",
                 "/config",
-                Operation.of("Returns the dynamic configuration.")
+                Guard.READS_CONFIG,
+                Operation.of(
+                                "Returns the dynamic configuration. With `restapi.public_config`, it is a protected read.")
                         .answers(200, "The configuration.")
                         .answers(502, "The configuration is missing or is not a JSON object."),
                 new Turns(1, reads.withAge(config::get)));
@@ -409,6 +413,14 @@ public final class Routes implements AutoCloseable {
                                 "This member has given its consent or vote to another member. The body gives the member and the reason.")
                         .answers(500, "This member is the leader."),
                 failsafe::put);
+        read(
+                OwnHost.PATH,
+                Operation.of(
+                                "Sent by a member to find out whether a request came from this member's host.")
+                        .query(OwnHost.ADDRESS, "The source address of that request.")
+                        .answers(200, "An object with `own`, which is true or false.")
+                        .answers(400, "The address is missing or invalid."),
+                OwnHost::answer);
         change(
                 "POST",
                 "/pooler",
@@ -427,6 +439,7 @@ public final class Routes implements AutoCloseable {
             change(
                     "POST",
                     path,
+                    Guard.GROUP_EVENT,
                     Operation.of(
                                     "Notifies the Citus coordinator that a worker group is changing its primary.")
                             .body("`type`, `group`, `leader`, `timeout`, `cooldown`.")
@@ -521,10 +534,15 @@ public final class Routes implements AutoCloseable {
     }
 
     private void change(String method, String path, Operation operation, Endpoint endpoint) {
+        change(method, path, Guard.CHANGES_STATE, operation, endpoint);
+    }
+
+    private void change(
+            String method, String path, Guard guard, Operation operation, Endpoint endpoint) {
         add(
                 method,
                 path,
-                Guard.CHANGES_STATE,
+                guard,
                 operation,
                 request ->
                         request.isAsked(Operations.ASYNC)

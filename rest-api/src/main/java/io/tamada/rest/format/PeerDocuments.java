@@ -3,14 +3,17 @@ package io.tamada.rest.format;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PeerClient.FailsafePing;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes the messages between members, both Tamada and Patroni. Has no side effects.
 public final class PeerDocuments {
@@ -47,6 +50,13 @@ public final class PeerDocuments {
         doc.put("name", candidacy.name().value());
         doc.put("ttl", candidacy.lasts().toSeconds());
         return Json.spaced(doc);
+    }
+
+    /// Whether a response to `GET /failsafe` has all these members at their addresses.
+    public static boolean lists(String body, List<Peer> members) {
+        Map<String, @Nullable Object> list = MemberReport.parse(body).document();
+        return members.stream()
+                .allMatch(member -> member.apiUrl().equals(list.get(member.name().value())));
     }
 
     /// Only status 200 with the exact body `Accepted` is consent.

@@ -6,6 +6,9 @@ export class Refused extends Error {}
 
 let credentials = null, user = null, asking = null, declined = false;
 
+// The cluster's name, once the member has reported it.
+let scope = "";
+
 export const signedInAs = () => user;
 
 // True if the user cancelled the sign-in dialog. Read requests then stop prompting.
@@ -22,11 +25,19 @@ const READ_TIMEOUT = 5000, CHANGE_TIMEOUT = 60_000;
 const STREAM_TIMEOUT = 25_000;
 
 // The signal also ends a response whose body stalls.
-async function send(path, method, body, signal) {
-  const headers = credentials ? { Authorization: credentials } : {};
+function sendWith(login, path, method, body, signal) {
+  const headers = { "Tamada-Recipient": `${encodeURIComponent(scope)}//`, ...login };
   if (body !== null) headers["Content-Type"] = "application/json";
   // Omit the browser's credentials, or it would show its own sign-in prompt.
   return fetch(".." + path, { method, headers, signal, credentials: "omit", body: body === null ? undefined : JSON.stringify(body) });
+}
+
+// A page can stay open while its address goes to another service. The password therefore goes only to a server that has just
+// demanded it, and that the browser has verified or that has confirmed the cluster's name.
+async function send(path, method, body, signal) {
+  const response = await sendWith({}, path, method, body, signal);
+  const known = location.protocol === "https:" || response.headers.get("Tamada-Recipient") === "checked";
+  return response.status === 401 && credentials && known ? sendWith({ Authorization: credentials }, path, method, body, signal) : response;
 }
 
 // Prompts for credentials, once for all waiting requests. Returns false if the user cancels.
@@ -57,7 +68,9 @@ export async function ask(path, method = "GET", body = null) {
     if (credentials || (!(declined && method === "GET") && await identified(used !== null))) return ask(path, method, body);
   }
   if (!response.ok) throw new Refused(text || `${response.status} ${response.statusText}`);
-  return (response.headers.get("Content-Type") || "").startsWith("application/json") ? JSON.parse(text) : text;
+  const answer = (response.headers.get("Content-Type") || "").startsWith("application/json") ? JSON.parse(text) : text;
+  if (path === "/live") scope ||= answer.scope ?? "";
+  return answer;
 }
 
 // Sends a request to another member through this one.

@@ -31,7 +31,7 @@ class DescriptionTest {
             # REST API
 
             Every member serves this API. Paths, status codes and documents are compatible with Patroni's. `/journal`, `/live`,
-            `/trend`, `/events`, `/members`, `/operations`, `/pooler`, `/console` and `/openapi.json` are Tamada extensions.
+            `/trend`, `/events`, `/members`, `/operations`, `/pooler`, `/own-address`, `/console` and `/openapi.json` are Tamada extensions.
 
             Every GET endpoint also supports HEAD and OPTIONS, with the same status code and no body. Reads are served from a
             snapshot that the HA engine publishes, so they keep working while the DCS or PostgreSQL is unreachable. A read waits
@@ -41,7 +41,7 @@ class DescriptionTest {
 
             | Endpoints | Checks |
             |---|---|
-            | Marked *protected* | Source address, client certificate, and user name and password, each if configured in `restapi` |
+            | Marked *protected* | Source address, client certificate, and user name and password, each if configured in `restapi`. If none is, only [the members' hosts](../security.md#without-a-password) |
             | Marked *protected read* | Client certificate, and user name and password, only with `restapi.authenticate_reads: true` |
             | Health checks | None. With `restapi.authenticate_reads: true`, an unauthenticated client gets the status code without a body |
 
@@ -151,7 +151,7 @@ class DescriptionTest {
         return switch (route.guard()) {
             case OPEN -> "";
             case READS_DETAILS -> " (protected read)";
-            case CHANGES_STATE, FAILSAFE -> " (protected)";
+            case READS_CONFIG, CHANGES_STATE, GROUP_EVENT, FAILSAFE -> " (protected)";
         };
     }
 
@@ -195,7 +195,7 @@ class DescriptionTest {
         assertThat(byReading.get(true))
                 .filteredOn(r -> !forReaders.contains(r.guard()))
                 .extracting(Routes.Described::path)
-                .containsExactly("/operations/{id}");
+                .containsExactly("/config", "/operations/{id}");
         assertThat(byReading.get(false)).noneMatch(r -> forReaders.contains(r.guard()));
     }
 

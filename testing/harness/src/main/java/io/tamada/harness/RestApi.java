@@ -59,6 +59,11 @@ public final class RestApi {
         return successful(send(asOperator(path).GET())).body();
     }
 
+    /// The dynamic configuration.
+    public JsonTree configuration() throws IOException {
+        return JsonTree.of(read("/config"));
+    }
+
     /// Sends a command as the operator, and waits for its result.
     public HttpResponse<String> post(String path, Map<String, Object> body) throws IOException {
         return command("POST", path, body);

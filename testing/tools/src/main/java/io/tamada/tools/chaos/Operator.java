@@ -91,7 +91,7 @@ public final class Operator {
                 () -> {
                     for (Machine machine : round.arena().machines()) {
                         machine.start();
-                        if (machine.isUp() && machine.member().rest().status("/config") != 200) {
+                        if (machine.isUp() && machine.member().rest().status("/cluster") != 200) {
                             return false;
                         }
                     }

@@ -44,7 +44,7 @@ public final class IntactDcs implements Check {
                 "the DCS has a new setting",
                 () -> {
                     cluster.configure(Map.of(CHANGED, value(round)));
-                    settings = settings(cluster.awaitPrimary().rest().json("/config"));
+                    settings = settings(cluster.awaitPrimary().rest().configuration());
                     settings.put(CHANGED, Integer.toString(value(round)));
                     history = history(cluster.awaitPrimary());
                     systemId = systemId(cluster.awaitPrimary());
@@ -62,7 +62,7 @@ public final class IntactDcs implements Check {
         for (Member member : round.arena().cluster().members()) {
             Eventually.await(
                     member + " sees the configuration " + settings,
-                    () -> settings(member.rest().json("/config")).equals(settings));
+                    () -> settings(member.rest().configuration()).equals(settings));
             Eventually.await(
                     member + " sees the history " + history,
                     () -> reset || history(member).containsAll(history));

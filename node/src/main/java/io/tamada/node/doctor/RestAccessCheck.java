@@ -1,0 +1,86 @@
+package io.tamada.node.doctor;
+
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.dcs.identity.HostNames;
+import io.tamada.dcs.tls.PemFiles;
+import io.tamada.dcs.tls.TlsManagers;
+import io.tamada.ha.model.Alarm.Severity;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.rest.PeerSettings;
+import io.tamada.rest.RestSettings;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Says which requests to the REST API would be refused, by this member or by their sender.
+final class RestAccessCheck implements Check {
+
+    @Override
+    public List<Diagnosis> examine(DiagnosticContext context) {
+        return flaws(context.local()).stream()
+                .map(flaw -> flaw.diagnosis("rest", context))
+                .toList();
+    }
+
+    static List<Flaw> flaws(LocalConfiguration local) {
+        ConfigDocument section = local.document().section("restapi");
+        try {
+            RestSettings settings = RestSettings.of(section);
+            PeerSettings peers = PeerSettings.of(local.document().section("ctl"), section);
+            return Stream.concat(
+                            onlyMembers(settings).stream(), untrusted(settings, peers).stream())
+                    .toList();
+        } catch (IllegalArgumentException _) {
+            // The validation reports it.
+            return List.of();
+        }
+    }
+
+    private static Optional<Flaw> onlyMembers(RestSettings settings) {
+        String host = settings.listen().host();
+        boolean exposed = host.isEmpty() || !HostNames.isLoopback(host);
+        return exposed && settings.admitsOnlyMembers()
+                ? Optional.of(
+                        new Flaw(
+                                "restapi.listen",
+                                Severity.WARNING,
+                                "the REST API has no password, client certificates or allowlist",
+                                "it refuses commands and GET /config from every host that is not a member's",
+                                "set restapi.authentication, restapi.verify_client or restapi.allowlist"))
+                : Optional.empty();
+    }
+
+    /// The other members are expected to trust the same CAs as this one.
+    private static Optional<Flaw> untrusted(RestSettings settings, PeerSettings peers) {
+        RestSettings.Tls tls = settings.tls();
+        if (tls == null || peers.verification() == PeerSettings.Verification.NONE) {
+            return Optional.empty();
+        }
+        try {
+            // TLS 1.3 has no name for its key exchange.
+            TlsManagers.trustManager(peers.cafile())
+                    .checkServerTrusted(
+                            PemFiles.certificates(tls.certfile()).toArray(X509Certificate[]::new),
+                            "UNKNOWN");
+            return Optional.empty();
+        } catch (IOException _) {
+            // Whatever loads an unusable file reports it.
+            return Optional.empty();
+        } catch (CertificateException _) {
+            return Optional.of(
+                    new Flaw(
+                            "restapi.certfile",
+                            Severity.WARNING,
+                            "the certificate in %s is not a valid server certificate of a CA in %s"
+                                    .formatted(
+                                            tls.certfile(),
+                                            Objects.toString(peers.cafile(), "Java's trust store")),
+                            "members with these settings cannot reach this one, which can prevent a failover",
+                            "set ctl.cacert to the CAs of all members' certificates, or renew the certificate"));
+        }
+    }
+}

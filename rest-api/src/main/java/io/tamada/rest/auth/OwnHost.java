@@ -1,0 +1,48 @@
+package io.tamada.rest.auth;
+
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.Map;
+
+/// Recognizes the addresses of this host, also for other members: a host with several addresses
+/// does not always send from the one that it publishes.
+public final class OwnHost {
+
+    public static final String PATH = "/own-address";
+    public static final String ADDRESS = "address";
+    private static final String OWN = "own";
+
+    private OwnHost() {}
+
+    static boolean has(InetAddress address) {
+        try {
+            return address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException _) {
+            return false;
+        }
+    }
+
+    /// Returns the path and query that ask a member about an address.
+    static String question(InetAddress address) {
+        // The zone of an IPv6 address means nothing on another host.
+        return PATH + "?" + ADDRESS + "=" + address.getHostAddress().replaceFirst("%.*", "");
+    }
+
+    public static Response answer(Request request) {
+        String text = request.parameter(ADDRESS);
+        InetAddress address = text == null ? null : Networks.address(text);
+        return address == null
+                ? Response.text(400, ADDRESS + " must be an IP address")
+                : Response.json(200, Map.of(OWN, has(address)));
+    }
+
+    /// The status code is no answer, because Patroni treats any unknown path as a health check.
+    static boolean isConfirmed(String body) {
+        return MemberReport.parse(body).flag(OWN);
+    }
+}

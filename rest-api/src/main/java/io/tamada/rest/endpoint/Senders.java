@@ -1,0 +1,121 @@
+package io.tamada.rest.endpoint;
+
+import io.tamada.dcs.Json;
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LeaderKey;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.rest.HostProgram;
+import io.tamada.rest.auth.Authorization;
+import io.tamada.rest.auth.Authorization.Guard;
+import io.tamada.rest.auth.Insiders;
+import io.tamada.rest.auth.MemberAddresses;
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the sender of a failsafe request or a Citus event where only members are admitted.
+///
+/// The source address alone would refuse real members, and a refused failsafe request stops the
+/// primary: NAT changes the address, and the other Citus groups have their own keys.
+public record Senders(HaNode node, HostProgram program, Insiders insiders, int bytesMax) {
+
+    /// Returns the route with the check before its endpoint.
+    public Routes.Route checking(Routes.Route route) {
+        return new Routes.Route(
+                route.guard(),
+                request ->
+                        switch (Bodies.required(request, bytesMax)) {
+                            case Bodies.Body.Bad(Response answer) -> answer;
+                            case Bodies.Body.Given(var body) ->
+                                    route.guard() == Guard.FAILSAFE
+                                            ? failsafe(request, body, route.endpoint())
+                                            : event(request, body, route.endpoint());
+                        });
+    }
+
+    private Response event(Request request, Map<String, @Nullable Object> body, Endpoint endpoint)
+            throws InterruptedException {
+        ClusterView group =
+                body.get("group") instanceof Long number
+                                && number >= 0
+                                && number <= Integer.MAX_VALUE
+                        ? program.group(number.intValue()).orElse(null)
+                        : null;
+        return insiders.include(request.remote(), group)
+                ? endpoint.answer(request)
+                : Authorization.outsider(request);
+    }
+
+    private Response failsafe(
+            Request request, Map<String, @Nullable Object> body, Endpoint endpoint)
+            throws InterruptedException {
+        HaStatus status = node.status();
+        ClusterView view = status.view();
+        if (view != null && insiders.includeAtOnce(request.remote(), view)) {
+            return endpoint.answer(request);
+        }
+        // A member that has started during the outage knows no others, and must still consent.
+        if (!isBrief(body, status) || (view != null && !isTrue(request, body, view))) {
+            return Authorization.outsider(request);
+        }
+        // Nobody can confirm the positions to which the slots would be advanced.
+        Map<String, @Nullable Object> confirmed = new LinkedHashMap<>(body);
+        confirmed.remove("slots");
+        return endpoint.answer(request.with(new Request.Read.Complete(Json.compact(confirmed))));
+    }
+
+    /// The margin is for a `ttl` that was raised just before the outage.
+    private static boolean isBrief(Map<String, @Nullable Object> body, HaStatus status) {
+        ClusterView view = status.view();
+        Duration ttl = status.settings().timings().ttl();
+        Duration promised = view == null ? null : view.failsafe().value().promise();
+        long most = 2 * Math.max(ttl.toSeconds(), promised == null ? 0 : promised.toSeconds());
+        return !(body.get("ttl") instanceof Long seconds) || seconds <= most;
+    }
+
+    /// Whoever has sent it, a request does no harm if the member that it names is in the state that
+    /// it claims: a running leader for a consent, a member without a leader for a vote.
+    private boolean isTrue(Request request, Map<String, @Nullable Object> body, ClusterView view)
+            throws InterruptedException {
+        MemberName name = FailsafeEndpoint.name(body);
+        if (name == null) {
+            return false;
+        }
+        MemberStatus member = view.member(name);
+        String url = member == null ? view.failsafe().value().members().get(name) : member.apiUrl();
+        boolean vote = request.method().equals("PUT");
+        if (url == null || (!vote && !hasOwnUrls(body, url, member))) {
+            return false;
+        }
+        MemberReport report = insiders.status(new Peer(name, url));
+        if (report.problem() != null) {
+            return false;
+        }
+        MemberName leader = view.leader() instanceof LeaderKey.HeldBy(var held, _, _) ? held : null;
+        return vote
+                ? leader == null || report.flag("cluster_unlocked")
+                : name.equals(leader)
+                        || report.has(MemberRole.PRIMARY)
+                        || report.has(MemberRole.STANDBY_LEADER);
+    }
+
+    /// @param member null if its key has expired
+    private static boolean hasOwnUrls(
+            Map<String, @Nullable Object> body, String apiUrl, @Nullable MemberStatus member) {
+        String connUrl = Objects.toString(body.get("conn_url"), "");
+        return apiUrl.equals(body.get("api_url"))
+                && (member == null
+                        ? MemberAddresses.host(connUrl).equals(MemberAddresses.host(apiUrl))
+                        : connUrl.equals(member.connUrl()));
+    }
+}
