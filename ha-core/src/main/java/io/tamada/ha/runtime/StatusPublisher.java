@@ -34,6 +34,7 @@ import io.tamada.ha.policy.election.Obstacles;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.lease.VanishedLease;
 import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.policy.standby.ReadFitness;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PostgresTask;
@@ -295,7 +296,7 @@ final class StatusPublisher {
                 suspended
                         ? SuspendedStatus.tags(seen.me().tags(), memory.upgrade())
                         : memory.standby().stream().inForce(seen.me().tags());
-        if (seen.facts().refusesQueries()) {
+        if (seen.facts().refusesQueries() || (!suspended && ReadFitness.isUnfit(seen, memory))) {
             Map<String, Object> withoutReads = new LinkedHashMap<>(inForce.all());
             withoutReads.put("noloadbalance", true);
             inForce = new Tags(withoutReads);

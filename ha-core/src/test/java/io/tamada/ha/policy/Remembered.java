@@ -19,6 +19,7 @@ import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.policy.slots.SlotCopy;
+import io.tamada.ha.policy.standby.ReadFitness;
 import io.tamada.ha.policy.standby.StandbyState;
 import io.tamada.ha.policy.standby.StreamMemory;
 import io.tamada.ha.policy.sync.ReplicationState;
@@ -64,7 +65,10 @@ final class Remembered {
     SyncMemory sync;
     @Nullable SteppingDown steppingDown;
 
+    ReadFitness.Supply supply;
+
     Remembered(Memory from) {
+        supply = from.standby().supply();
         this.from = from;
         firstTurnNanos = from.agent().firstTurnNanos();
         wasPaused = from.agent().wasPaused();
@@ -133,7 +137,12 @@ final class Remembered {
                         from.start().attempts()),
                 rewind,
                 new StandbyState(
-                        stream, wal, slotCopy, clonedForWalNanos, from.standby().catchUpTo()),
+                        stream,
+                        wal,
+                        slotCopy,
+                        clonedForWalNanos,
+                        from.standby().catchUpTo(),
+                        supply),
                 new ElectionState(
                         backoffSinceNanos,
                         generation,

@@ -115,7 +115,12 @@ final class HealthCodes {
     }
 
     private static boolean isPrimaryOrStandbyLeader(HaStatus status, long now) {
-        return isPrimary(status, now) || isStandbyLeader(status, now);
+        return isPrimary(status, now) || (isStandbyLeader(status, now) && !isWithheld(status));
+    }
+
+    /// Whether the agent itself has set `noloadbalance`, because the server is unfit for reads.
+    private static boolean isWithheld(HaStatus status) {
+        return status.tags().noLoadBalance() && !status.member().tags().noLoadBalance();
     }
 
     private static boolean isReplica(Map<String, String> query, HaStatus status, long now) {
@@ -212,6 +217,7 @@ final class HealthCodes {
         }
         if (!(status.postgres() instanceof LocalPostgres.Standby standby)
                 || !acceptsQueries(status)
+                || isWithheld(status)
                 || !standby.isStreaming()) {
             return NO;
         }

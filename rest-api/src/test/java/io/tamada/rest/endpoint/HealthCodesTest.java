@@ -246,6 +246,11 @@ class HealthCodesTest {
                 Arguments.of("primary without a lease", primary().withoutLease(), "", false),
                 Arguments.of("streaming replica", replica(), "", true),
                 Arguments.of(
+                        "withheld from reads by its agent",
+                        replica().tags(Map.of("noloadbalance", true)),
+                        "",
+                        false),
+                Arguments.of(
                         "archive",
                         replica().postgres(standby(5, 5, "in archive recovery", null)),
                         "",

@@ -8,6 +8,7 @@ import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.policy.slots.SlotCopy;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// How WAL arrives at this standby, and the copies that it has made to keep up.
@@ -21,10 +22,17 @@ public record StandbyState(
         @Nullable WalProgress wal,
         @Nullable SlotCopy slotCopy,
         @Nullable Long clonedForWalNanos,
-        @Nullable Lsn catchUpTo) {
+        @Nullable Lsn catchUpTo,
+        ReadFitness.Supply supply) {
 
     public static final StandbyState NONE =
-            new StandbyState(StreamMemory.NONE, null, null, null, null);
+            new StandbyState(
+                    StreamMemory.NONE, null, null, null, null, ReadFitness.Supply.UNPROVEN);
+
+    public StandbyState {
+        // Journals of earlier releases do not have this.
+        supply = Objects.requireNonNullElse(supply, ReadFitness.Supply.UNPROVEN);
+    }
 
     /// @param position the position at the start of this cycle
     /// @param compared whether the previous cycle had a position too
@@ -53,24 +61,28 @@ public record StandbyState(
                         wal,
                         s.slotCopy,
                         s.clonedForWalNanos,
-                        CopiedData.target(d.seen));
+                        CopiedData.target(d.seen),
+                        ReadFitness.next(d.seen, s));
     }
 
     static void repairs(DecisionContext d, StreamMemory stream) {
         StandbyState s = d.memory.standby;
         d.memory.standby =
-                new StandbyState(stream, s.wal, s.slotCopy, s.clonedForWalNanos, s.catchUpTo);
+                new StandbyState(
+                        stream, s.wal, s.slotCopy, s.clonedForWalNanos, s.catchUpTo, s.supply);
     }
 
     public static void copiesSlots(DecisionContext d, SlotCopy attempt) {
         StandbyState s = d.memory.standby;
         d.memory.standby =
-                new StandbyState(s.stream, s.wal, attempt, s.clonedForWalNanos, s.catchUpTo);
+                new StandbyState(
+                        s.stream, s.wal, attempt, s.clonedForWalNanos, s.catchUpTo, s.supply);
     }
 
     static void clonesForWal(DecisionContext d, @Nullable Long atNanos) {
         StandbyState s = d.memory.standby;
-        d.memory.standby = new StandbyState(s.stream, s.wal, s.slotCopy, atNanos, s.catchUpTo);
+        d.memory.standby =
+                new StandbyState(s.stream, s.wal, s.slotCopy, atNanos, s.catchUpTo, s.supply);
     }
 
     public static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {
