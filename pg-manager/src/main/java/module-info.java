@@ -21,10 +21,11 @@ module io.tamada.pg {
             io.tamada.node;
     exports io.tamada.pg.upgrade to
             io.tamada.node;
-    // The simulator runs their pure verdicts.
+    // The simulator runs their pure verdicts. The doctor asks where diverged WAL can be saved.
     exports io.tamada.pg.health to
             io.tamada.simulator;
     exports io.tamada.pg.rewind to
+            io.tamada.node,
             io.tamada.simulator;
     // The driver loads socket factories by class name; the node's doctor runs PostgreSQL
     // executables.

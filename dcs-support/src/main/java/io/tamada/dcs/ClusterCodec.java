@@ -62,6 +62,12 @@ public final class ClusterCodec {
         if (acknowledged != null) {
             out.put("acknowledged_lsn", acknowledged.value());
         }
+        Map<String, Object> lossless = new LinkedHashMap<>();
+        status.losslessEnds()
+                .forEach((timeline, end) -> lossless.put(timeline.toString(), end.value()));
+        if (!lossless.isEmpty()) {
+            out.put("lossless_ends", lossless);
+        }
         MemberName author = status.author();
         if (author != null) {
             out.put("written_by", author.value());

@@ -7,6 +7,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.Timeline;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +46,29 @@ final class StatusCodec {
                                 reservation(in)),
                         in.word("current_site"))
                 .withAcknowledged(in.position("acknowledged_lsn"))
+                .withLosslessEnds(losslessEnds(in))
                 .withAuthor(ClusterCodec.name(in.text("written_by")));
+    }
+
+    private static Map<Timeline, Lsn> losslessEnds(Fields in) {
+        Map<Timeline, Lsn> ends = new HashMap<>();
+        Map<?, ?> stored = in.object("lossless_ends");
+        if (stored != null) {
+            stored.forEach((name, value) -> {
+                Long timeline = Fields.whole(name);
+                Long end = Fields.whole(value);
+                if (timeline != null
+                        && timeline > 0
+                        && timeline <= Integer.MAX_VALUE
+                        && end != null
+                        && end >= 0) {
+                    ends.put(Timeline.of(timeline.intValue()), Lsn.of(end));
+                } else {
+                    in.problem("lossless_ends." + name + " is not a timeline with a valid LSN");
+                }
+            });
+        }
+        return ends;
     }
 
     private static ClusterStatus.@Nullable Reservation reservation(Fields in) {

@@ -143,6 +143,15 @@ class ClusterCodecTest {
         }
 
         @Test
+        void has_the_timelines_that_ended_without_a_loss_beside_the_slots() {
+            String text = "{\"optime\":9,\"slots\":{\"a\":7},\"lossless_ends\":{\"2\":5}}";
+            ClusterStatus status = understood("status", text).status();
+            assertThat(status.losslessEnds()).isEqualTo(Map.of(Timeline.of(2), Lsn.of(5)));
+            assertThat(status.slotPositions()).containsOnlyKeys("a");
+            assertThat(ClusterCodec.encode(new DcsEntry.Status(status))).isEqualTo(text);
+        }
+
+        @Test
         void has_the_acknowledged_position_beside_the_slots() {
             String text = "{\"optime\":9,\"slots\":{\"a\":7},\"acknowledged_lsn\":5}";
             ClusterStatus status = understood("status", text).status();

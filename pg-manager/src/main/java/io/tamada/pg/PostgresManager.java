@@ -2,6 +2,7 @@ package io.tamada.pg;
 
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lineage;
@@ -57,6 +58,7 @@ import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.Job;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.ServerRecord;
+import io.tamada.pg.rewind.DivergedWal;
 import io.tamada.pg.rewind.DivergenceCheck;
 import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Changes;
@@ -154,6 +156,7 @@ public final class PostgresManager implements PostgresControl {
     private final SlotRecordFile slotRecord = new SlotRecordFile();
     private final SlotProof slotProof;
     private final DivergenceCheck divergence;
+    private final DivergedWal divergedWal;
     private final LocalLineage lineage = new LocalLineage();
     private final OriginFile origin;
     private final LastUpstream lastUpstream = new LastUpstream();
@@ -237,6 +240,7 @@ public final class PostgresManager implements PostgresControl {
         readBack = new ServerReadBack(background, configuration::editedFiles);
         slots = new ReplicationSlots(background);
         divergence = new DivergenceCheck(memory);
+        divergedWal = new DivergedWal(background);
         delivery = new Delivery(background, memory.ordered, configuration::releaseWal);
         archive = new ArchiveCheck(background);
         archiveSupply = new ArchiveSupply(background);
@@ -251,6 +255,7 @@ public final class PostgresManager implements PostgresControl {
                         callbacks,
                         slotProof,
                         delivery,
+                        divergedWal,
                         target,
                         archiveRequests,
                         promotionArchive);
@@ -455,6 +460,7 @@ public final class PostgresManager implements PostgresControl {
                 () -> now.data.walDirectory().toFile().getUsableSpace(),
                 time.nanos());
         delivery.update(now, seen);
+        divergedWal.update(now, promotions);
         archiveSupply.update(now, asked);
         // Nothing would copy a slot again during a pause.
         if (!memory.ordered.cluster().paused()) {
@@ -592,6 +598,7 @@ public final class PostgresManager implements PostgresControl {
                         idleSlots.problems(),
                         background.problems(),
                         delivery.problems(),
+                        divergedWal.problems(),
                         archive.problems(),
                         archiveSupply.problems(),
                         look.problems(),
@@ -622,6 +629,11 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public void expectTimelines(Set<Timeline> timelines) {
         target.expect(timelines);
+    }
+
+    @Override
+    public void expectStatus(ClusterStatus status) {
+        divergedWal.expect(status);
     }
 
     @Override

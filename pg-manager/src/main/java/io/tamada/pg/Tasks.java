@@ -21,6 +21,7 @@ import io.tamada.pg.config.Configuration;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;
 import io.tamada.pg.rewind.CrashRecovery;
+import io.tamada.pg.rewind.DivergedWal;
 import io.tamada.pg.rewind.Rewind;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.OrphanedProcesses;
@@ -71,6 +72,7 @@ final class Tasks {
             RoleCallbacks callbacks,
             SlotProof slotProof,
             Delivery delivery,
+            DivergedWal diverged,
             TargetTimeline target,
             ArchiveRequests requests,
             PromotionArchive archive) {
@@ -84,8 +86,8 @@ final class Tasks {
         stop = new ServerStop(time, memory, changes, callbacks);
         promotion = new Promotion(background, memory, configuration, changes, target, archive);
         bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);
-        cloning = new Cloning(memory, callbacks);
-        rewind = new Rewind(memory, stop, delivery);
+        cloning = new Cloning(memory, callbacks, diverged);
+        rewind = new Rewind(memory, stop, delivery, diverged);
 
         this.slotProof = slotProof;
     }

@@ -32,7 +32,8 @@ record Layout(String prefix, boolean endpoints) {
             List.of("leader", "member", "scheduled_at", "max_gap", "site");
 
     /// The fields of the status that hold only for the `optime` that they were written with.
-    private static final List<String> DATED = List.of("acknowledged_lsn", "written_by");
+    private static final List<String> DATED =
+            List.of("acknowledged_lsn", "lossless_ends", "written_by");
 
     private static final List<String> STATUS =
             List.of(
@@ -44,6 +45,7 @@ record Layout(String prefix, boolean endpoints) {
                     "reserved_by",
                     "current_site",
                     "acknowledged_lsn",
+                    "lossless_ends",
                     "written_by");
 
     /// The object that holds an entry.

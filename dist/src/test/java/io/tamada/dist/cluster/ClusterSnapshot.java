@@ -78,6 +78,7 @@ final class ClusterSnapshot {
                     "data_timeline",
                     "lineage",
                     "acknowledged_lsn",
+                    "lossless_ends",
                     "written_by",
                     "lease_renewal",
                     "lease_ttl_ms",

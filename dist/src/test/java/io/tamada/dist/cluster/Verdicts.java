@@ -54,8 +54,11 @@ final class Verdicts {
                     JsonTree verdict = primary.rest().json("/verdict");
                     List<JsonTree> reasons = verdict.at("reasons").items();
                     // A shutdown that was slow on a busy host leaves this alarm for five minutes.
+                    // The other lasts after any failover that may lose commits.
                     assertThat(reasons)
-                            .allMatch(r -> r.at("code").text().equals("shutdown_blocked"));
+                            .allMatch(r ->
+                                    List.of("shutdown_blocked", "commits_lost")
+                                            .contains(r.at("code").text()));
                     assertThat(verdict.at("state").text())
                             .isEqualTo(reasons.isEmpty() ? "healthy" : "degraded");
                     return verdict;

@@ -1,6 +1,7 @@
 package io.tamada.ha.model;
 
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
@@ -34,6 +35,7 @@ public record ClusterStatus(
 
     private static final String ACKNOWLEDGED = "commits/acknowledged";
     private static final String AUTHOR = "author/";
+    private static final String LOSSLESS = "lossless/";
 
     public ClusterStatus {
         slots =
@@ -90,8 +92,31 @@ public record ClusterStatus(
         return new ClusterStatus(optime, all, retainSlots, lineage, reservation);
     }
 
+    /// Returns the recent timelines that were ended by a member with every acknowledged commit, and
+    /// where its WAL ended. What other members have on them beyond that, no client has seen
+    /// acknowledged. Nothing is known about a timeline that is not listed.
+    public Map<Timeline, Lsn> losslessEnds() {
+        Map<Timeline, Lsn> ends = new TreeMap<>(Comparator.comparingInt(Timeline::value));
+        slots.forEach((name, end) -> {
+            if (name.matches(LOSSLESS + "[1-9]\\d{0,8}")) {
+                ends.put(Timeline.of(Integer.parseInt(name.substring(LOSSLESS.length()))), end);
+            }
+        });
+        return ends;
+    }
+
+    /// Returns a copy with other [#losslessEnds].
+    public ClusterStatus withLosslessEnds(Map<Timeline, Lsn> ends) {
+        Map<String, Lsn> all = new TreeMap<>(slots);
+        all.keySet().removeIf(name -> name.startsWith(LOSSLESS));
+        ends.forEach((timeline, end) -> all.put(LOSSLESS + timeline.value(), end));
+        return new ClusterStatus(optime, all, retainSlots, lineage, reservation);
+    }
+
     /// Returns the entries of [#slots] that are replication slots.
     public Map<String, Lsn> slotPositions() {
-        return Sites.withCurrent(withAcknowledged(null).withAuthor(null), null).slots;
+        return Sites.withCurrent(
+                        withAcknowledged(null).withAuthor(null).withLosslessEnds(Map.of()), null)
+                .slots;
     }
 }

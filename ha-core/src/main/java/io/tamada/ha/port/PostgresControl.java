@@ -1,6 +1,7 @@
 package io.tamada.ha.port;
 
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
@@ -106,6 +107,11 @@ public interface PostgresControl extends AutoCloseable {
     ///
     /// @param cluster null if it is unknown
     default void expectSystemId(@Nullable SystemId cluster) {}
+
+    /// Passes on what the leader has published before each [#look]. It tells which commits a rewind
+    /// or a clone discards, and whether clients may have seen them acknowledged. Returns
+    /// immediately.
+    default void expectStatus(ClusterStatus status) {}
 
     /// Says before each [PostgresTask.Promote] how much it depends on the WAL archive. Returns
     /// immediately.

@@ -1,6 +1,7 @@
 package io.tamada.ha.port;
 
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
@@ -84,6 +85,11 @@ public class RelayedPostgres implements PostgresControl {
     @Override
     public void expectTimelines(Set<Timeline> timelines) {
         server.get().expectTimelines(timelines);
+    }
+
+    @Override
+    public void expectStatus(ClusterStatus status) {
+        server.get().expectStatus(status);
     }
 
     @Override

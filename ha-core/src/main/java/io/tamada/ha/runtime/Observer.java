@@ -149,6 +149,7 @@ final class Observer {
                 || (step != null && step.result() != null)) {
             if (store instanceof StoreAnswer.Seen(ClusterView view)) {
                 context.postgres().expectSystemId(view.systemId());
+                context.postgres().expectStatus(view.status());
                 context.postgres()
                         .expectTimelines(
                                 memory.upgrade().suspended()

@@ -5,10 +5,13 @@ import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.sender;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// An election refuses a candidate only for WAL that may hold acknowledged commits.
@@ -107,6 +110,53 @@ class AcknowledgedWalRulesTest {
         Given a = acknowledged(race(1200), 1100).failoverTo("a");
         a.turn().ends(Rule.PROMOTE);
         assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(1000));
+    }
+
+    private static Map<Timeline, Lsn> losslessEndsAfter(Given winner) {
+        winner.turn().ends(Rule.PROMOTE);
+        return winner.view.status().losslessEnds();
+    }
+
+    @Test
+    void a_winner_with_every_acknowledged_commit_says_so_and_keeps_saying_it() {
+        Map<Timeline, Lsn> first = Map.of(Timeline.FIRST, Lsn.of(1000));
+        Given elected = acknowledged(race(1200), 1000);
+        assertThat(losslessEndsAfter(elected)).isEqualTo(first);
+        elected.primary(2, 2000).turn();
+        assertThat(elected.view.status().optime()).isEqualTo(Lsn.of(2000));
+        assertThat(elected.view.status().losslessEnds()).isEqualTo(first);
+
+        Given chosen = acknowledged(race(1200), 1000).sync("b", "a", 0).failoverTo("a");
+        assertThat(losslessEndsAfter(chosen)).isEqualTo(first);
+    }
+
+    @Test
+    void a_winner_that_may_lack_an_acknowledged_commit_does_not_deny_it() {
+        assertThat(losslessEndsAfter(race(1200))).as("commits did not wait").isEmpty();
+        assertThat(losslessEndsAfter(acknowledged(race(1200), 1000).failoverTo("a")))
+                .as("chosen without a quorum")
+                .isEmpty();
+        assertThat(
+                        losslessEndsAfter(
+                                acknowledged(race(1200), 1000).sync("b", "c", 0).failoverTo("a")))
+                .as("chosen although not synchronous")
+                .isEmpty();
+
+        Given heir = acknowledged(race(1200), 1000);
+        var earlier = new ClusterStatus.Reservation(Timeline.of(2), Given.C);
+        heir.store(v -> v.status(heir.view.status().withReservation(earlier)));
+        assertThat(losslessEndsAfter(heir)).as("after a winner that did not").isEmpty();
+    }
+
+    @Test
+    void a_timeline_that_continues_has_not_ended_without_a_loss() {
+        Given a = leader();
+        a.store(v ->
+                        v.status(
+                                a.view.status()
+                                        .withLosslessEnds(Map.of(Timeline.FIRST, Lsn.of(900)))))
+                .turn();
+        assertThat(a.view.status().losslessEnds()).isEmpty();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.SystemId;
@@ -9,6 +10,8 @@ import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.OwnUser;
+import io.tamada.pg.rewind.DivergedWal;
+import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -45,6 +48,7 @@ final class DataDirectoryCheck implements Check {
         }
         bootstrap(context, found);
         customConf(context, found);
+        divergedWal(context, found);
         return found;
     }
 
@@ -72,6 +76,30 @@ final class DataDirectoryCheck implements Check {
                         ? "'%s' is not readable and writable by %s; change its owner, or start the agent as its owner"
                                 .formatted(directory, user)
                         : "'%s' is a file; specify a directory".formatted(directory));
+    }
+
+    private static void divergedWal(DiagnosticContext context, List<Diagnosis> found) {
+        String obstacle;
+        try {
+            obstacle =
+                    DivergedWal.obstacle(
+                            ServerSettings.of(
+                                    context.local().scope(),
+                                    context.local().name(),
+                                    context.postgresql(),
+                                    ConfigDocument.EMPTY));
+        } catch (IllegalArgumentException _) {
+            // The invalid setting is among the findings.
+            return;
+        }
+        if (obstacle != null) {
+            found.add(
+                    Diagnosis.warning(
+                            NAME,
+                            "there is no place for the WAL of lost commits: " + obstacle,
+                            "after a failover that loses commits, this member is neither rewound nor cloned",
+                            "set postgresql.keep_diverged_wal to a directory on a disk with free space"));
+        }
     }
 
     private static void access(DiagnosticContext context, Path data, List<Diagnosis> found) {

@@ -8,7 +8,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.rewind.LostTransactionReport;
+import io.tamada.pg.rewind.DivergedWal;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.RoleCallbacks;
 import io.tamada.pg.server.ServerRuntimeState;
@@ -38,9 +38,11 @@ public final class Cloning {
 
     private final ServerRuntimeState memory;
     private final RoleCallbacks callbacks;
+    private final DivergedWal diverged;
     private final BaseBackup baseBackup = new BaseBackup();
 
-    public Cloning(ServerRuntimeState memory, RoleCallbacks callbacks) {
+    public Cloning(ServerRuntimeState memory, RoleCallbacks callbacks, DivergedWal diverged) {
+        this.diverged = diverged;
         this.callbacks = callbacks;
         this.memory = memory;
     }
@@ -206,21 +208,19 @@ public final class Cloning {
     }
 
     /// The data to be replaced may contain transactions that no other member has.
-    private static @Nullable String saveWhatIsLost(PostgresInstance instance, Upstream source)
+    private @Nullable String saveWhatIsLost(PostgresInstance instance, Upstream source)
             throws InterruptedException {
         ServerAddress address = RecoverySettings.address(source, instance.settings);
         if (address == null
-                || !instance.data.hasData()
+                || !instance.data.hasRemains()
                 || instance.intents.kind() != Intent.Kind.NONE) {
             return null;
         }
         try {
-            LostTransactionReport.Report _ = LostTransactionReport.save(instance, address, false);
+            var _ = diverged.save(instance, address, false);
             return null;
         } catch (IOException e) {
-            return "not replacing the data: postgresql.keep_diverged_wal is set, but "
-                    + "the WAL could not be saved: "
-                    + Errors.text(e);
+            return "not replacing the data: " + Errors.text(e);
         }
     }
 

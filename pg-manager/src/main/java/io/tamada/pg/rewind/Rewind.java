@@ -74,8 +74,11 @@ public final class Rewind {
     private final ServerRuntimeState memory;
     private final ServerStop stop;
     private final Delivery delivery;
+    private final DivergedWal diverged;
 
-    public Rewind(ServerRuntimeState memory, ServerStop stop, Delivery delivery) {
+    public Rewind(
+            ServerRuntimeState memory, ServerStop stop, Delivery delivery, DivergedWal diverged) {
+        this.diverged = diverged;
         this.delivery = delivery;
         this.memory = memory;
         this.stop = stop;
@@ -122,15 +125,11 @@ public final class Rewind {
         if (unarchived != null) {
             return new TaskResult.Failed(unarchived, true);
         }
-        LostTransactionReport.Report lost;
+        String lost;
         try {
-            lost = LostTransactionReport.save(instance, address, true);
+            lost = diverged.save(instance, address, true);
         } catch (IOException e) {
-            return new TaskResult.Failed(
-                    "not rewinding: postgresql.keep_diverged_wal is set, but the WAL "
-                            + "could not be saved: "
-                            + Errors.text(e),
-                    true);
+            return new TaskResult.Failed(Errors.text(e), true);
         }
         TaskResult unclean = shutDownCleanly(instance);
         if (unclean != null) {
@@ -326,7 +325,7 @@ public final class Rewind {
     private TaskResult succeeded(
             PostgresInstance instance,
             Map<Timeline, Lsn> former,
-            LostTransactionReport.@Nullable Report lost,
+            @Nullable String lost,
             TaskProgress progress)
             throws IOException, InterruptedException {
         if (!instance.data.version().atLeast(110_000)) {
@@ -338,7 +337,7 @@ public final class Rewind {
         memory.role.hasStandbyData();
         memory.run.dataReplaced();
         progress.state(PostgresState.STOPPED);
-        return new TaskResult.Succeeded(lost == null ? null : lost.sentence());
+        return new TaskResult.Succeeded(lost);
     }
 
     /// Until this has succeeded the data counts as half rewound, so a failure is not final at once.

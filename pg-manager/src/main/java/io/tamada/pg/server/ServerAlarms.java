@@ -6,6 +6,7 @@ import io.tamada.ha.model.AlarmCode;
 public final class ServerAlarms {
 
     public static final AlarmCode REWIND_FAILED = AlarmCode.critical("rewind_failed");
+    public static final AlarmCode COMMITS_LOST = AlarmCode.warning("commits_lost");
     public static final AlarmCode SHUTDOWN_BLOCKED = AlarmCode.warning("shutdown_blocked");
     public static final AlarmCode CHECKPOINT_STALLED = AlarmCode.warning("checkpoint_stalled");
     public static final AlarmCode CONFIGURATION_REJECTED =

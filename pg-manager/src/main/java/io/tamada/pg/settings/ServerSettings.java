@@ -84,7 +84,7 @@ public final class ServerSettings {
     /// Whether a change is held back if it fails a `TrialStart` or would lock out a connection.
     public final boolean trialStart;
 
-    /// The directory for diverged WAL, saved before it is discarded; null to save none.
+    /// The directory for diverged WAL, saved before it is discarded; null for the default places.
     public final @Nullable Path keepDivergedWal;
 
     public final Map<String, String> callbacks;

@@ -46,7 +46,7 @@ public record AbandonedWal(MemberName holder, Lsn from, Lsn to, long atNanos) {
                         "the failover gave up " + wal.text(),
                         "to keep the commits in it, copy the data of "
                                 + wal.holder
-                                + " before it is rewound; afterwards, its log reports the lost transactions")
+                                + " before it is rewound; afterwards, that member has only their WAL")
                 : null;
     }
 

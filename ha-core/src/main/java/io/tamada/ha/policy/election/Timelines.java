@@ -55,7 +55,11 @@ public final class Timelines {
         Timeline next = Timeline.of(Math.max(used, reserved(view)) + 1);
         ClusterStatus.Reservation reservation = new ClusterStatus.Reservation(next, d.me());
         LeaderState.reserves(d, new LeaderState.UnusedNumber(reservation, last));
-        ClusterStatus status = view.status().withReservation(reservation);
+        ClusterStatus status =
+                view.status()
+                        .withReservation(reservation)
+                        .withLosslessEnds(
+                                LosslessEnds.withPromotion(d, view, own, standby.position()));
         Lsn acknowledged = status.acknowledged();
         if (acknowledged != null && acknowledged.isAfter(standby.position())) {
             // An operator has accepted this loss, which must not exclude this member from the next

@@ -14,6 +14,7 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.election.LosslessEnds;
 import io.tamada.ha.policy.election.OutdatedDcs;
 import io.tamada.ha.policy.lease.FailsafeListRules;
 import io.tamada.ha.policy.slots.LostSlots;
@@ -45,11 +46,14 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
                 d.seen.postgres() instanceof LocalPostgres.Primary p
                         ? AcknowledgedWal.end(d, view, p)
                         : null;
+        // The timelines of a standby cluster are those of its source.
+        Timeline timeline = d.standbyCluster() ? null : d.seen.postgres().timeline();
         ClusterStatus status =
                 own == null
                         ? null
                         : Sites.withCurrent(own, d.seen.site())
                                 .withAcknowledged(acknowledged)
+                                .withLosslessEnds(LosslessEnds.before(view.status(), timeline))
                                 .withAuthor(d.standbyCluster() ? null : d.me());
         if (status != null && !status.equals(view.status()) && d.notYet(Rule.PUBLISH_STATUS)) {
             return d.overwrite(Rule.PUBLISH_STATUS, new DcsEntry.Status(status));

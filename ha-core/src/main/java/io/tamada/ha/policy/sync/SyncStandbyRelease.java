@@ -1,5 +1,6 @@
 package io.tamada.ha.policy.sync;
 
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
@@ -39,9 +40,11 @@ public final class SyncStandbyRelease {
                         .anyMatch(other -> sync.quorum() > 0 || !sync.lists(other));
     }
 
-    /// A failed callback does not keep a server from starting.
+    /// A warning does not keep a server from starting. Earlier releases give no severity.
     private static boolean hasServerAlarm(MemberStatus member) {
-        return member.alarms().stream().anyMatch(alarm -> !alarm.is(AlarmCode.CALLBACK_FAILED));
+        return member.alarms().stream()
+                .anyMatch(alarm ->
+                        alarm.severity() == Alarm.Severity.CRITICAL || alarm.is(AlarmCode.OTHER));
     }
 
     /// Like [#request], for a standby whose data is about to be replaced.

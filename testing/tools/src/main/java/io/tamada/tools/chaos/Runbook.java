@@ -6,12 +6,16 @@ import io.tamada.harness.JsonTree;
 import io.tamada.tools.chaos.cluster.Lab;
 import io.tamada.tools.chaos.cluster.Machine;
 import io.tamada.tools.chaos.operations.EndUpgrade;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,6 +27,7 @@ import org.jspecify.annotations.NullMarked;
 record Runbook(Round round) {
 
     private static final Pattern ADVICE = Pattern.compile("Run: tamadactl (\\w+) \\S+ (.*)");
+    private static final Pattern SAVED_WAL = Pattern.compile("saved in (/.*\\.lost)$");
     private static final Pattern ARCHIVED = Pattern.compile("archived_timeline=\\d+");
 
     /// Empty if the cluster has to heal by itself.
@@ -41,6 +46,12 @@ record Runbook(Round round) {
                     when(
                             named.contains("tamadactl reinit"),
                             () -> operator.run("reinit", member, "--force"));
+            case "commits_lost" ->
+                    SAVED_WAL
+                            .matcher(alarm.at("message").text())
+                            .results()
+                            .findFirst()
+                            .map(found -> () -> empty(Path.of(found.group(1))));
             case "callback_failed" ->
                     when(
                             named.contains("tamadactl reload"),
@@ -73,6 +84,13 @@ record Runbook(Round round) {
 
     private static Optional<Arena.Work> when(boolean named, Arena.Work remedy) {
         return named ? Optional.of(remedy) : Optional.empty();
+    }
+
+    /// The checks judge whether the loss was allowed.
+    private static void empty(Path savedWal) throws IOException {
+        for (File file : Objects.requireNonNullElse(savedWal.toFile().listFiles(), new File[0])) {
+            Files.delete(file.toPath());
+        }
     }
 
     /// Chooses the server with the most commits of the application. Only a host that is gone

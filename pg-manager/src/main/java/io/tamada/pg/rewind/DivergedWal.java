@@ -1,0 +1,230 @@
+package io.tamada.pg.rewind;
+
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.process.Job;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.RemoteLogin;
+import io.tamada.pg.server.ServerAlarms;
+import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.RemoteSession;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.ControlFile;
+import io.tamada.pg.storage.SourceHistory;
+import io.tamada.pg.storage.WalSegment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Saves the WAL of the commits that a rewind or a clone is about to discard, and raises an alarm
+/// for as long as it keeps some that clients may have seen acknowledged.
+public final class DivergedWal {
+
+    private static final System.Logger LOG = System.getLogger(DivergedWal.class.getName());
+    private static final Duration CONTROL_WAIT = Duration.ofSeconds(10);
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+
+    private final Job job;
+    private volatile ClusterStatus cluster = ClusterStatus.UNKNOWN;
+    private volatile Lineage lineage = Lineage.UNKNOWN;
+    private volatile List<Path> lost = List.of();
+
+    public DivergedWal(Background background) {
+        job = background.job("saved-wal");
+    }
+
+    /// Returns why a member with these settings has no place for the WAL; null if it has one.
+    public static @Nullable String obstacle(ServerSettings settings) {
+        return new SavedWal(PostgresInstance.detached(settings)).obstacle();
+    }
+
+    /// See [io.tamada.ha.port.PostgresControl#expectStatus].
+    public void expect(ClusterStatus status) {
+        cluster = status;
+    }
+
+    /// Called after each probe. Returns immediately.
+    ///
+    /// @param own the lineage of the local data
+    public void update(PostgresInstance instance, Lineage own) {
+        lineage = own;
+        job.poll(LOOK_EVERY, () -> lost = new SavedWal(instance).lost());
+    }
+
+    public List<Problem> problems() {
+        return lost.stream()
+                .map(directory ->
+                        ServerAlarms.COMMITS_LOST.problem(
+                                "the cluster has lost commits that clients may have seen acknowledged, and their WAL is saved in "
+                                        + directory,
+                                "see transactions.txt there, recover what you need, and then move or delete that directory"))
+                .toList();
+    }
+
+    /// Finds the commits of the stopped server that the source lacks, logs them and saves them.
+    ///
+    /// @param diverged whether the WAL is known to have diverged
+    /// @return what was found; null if there is no WAL after a divergence point
+    /// @throws IOException if acknowledged commits could be erased; the data must be kept then
+    public @Nullable String save(PostgresInstance instance, ServerAddress source, boolean diverged)
+            throws IOException, InterruptedException {
+        ControlFile.Read read = instance.control.readAll(CONTROL_WAIT);
+        List<LostCommits.Wal> branches = branches(instance, read);
+        if (branches.isEmpty()) {
+            return null;
+        }
+        SourceHistory theirs = history(instance, source);
+        ControlData control = read == null ? null : read.control();
+        if (control != null && !theirs.systemId().equals(control.systemId().value())) {
+            return null;
+        }
+        // The end is known only after a clean shutdown. After a crash or on a standby, only the WAL
+        // shows it.
+        Lsn end =
+                control != null && control.state() == ControlData.State.SHUT_DOWN
+                        ? control.checkpoint()
+                        : Lsn.of(Long.MAX_VALUE);
+        for (LostCommits.Wal wal : branches) {
+            Fork fork = fork(instance, wal.timeline(), end, theirs, diverged);
+            if (fork != null) {
+                return keep(
+                        instance,
+                        LostCommits.after(fork, instance, wal),
+                        mayBeAcknowledged(wal, fork));
+            }
+        }
+        return null;
+    }
+
+    private static SourceHistory history(PostgresInstance instance, ServerAddress source)
+            throws IOException {
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, SourceCheck.replication(instance, source))) {
+            return SourceHistory.read(connection);
+        } catch (SQLException e) {
+            throw new IOException(
+                    "could not ask the source which commits it lacks: " + Sql.problem(e), e);
+        }
+    }
+
+    /// Returns the timelines on which the local WAL may end, the latest first. A standby's control
+    /// file lags behind its WAL, and a damaged one shows nothing.
+    private static List<LostCommits.Wal> branches(
+            PostgresInstance instance, ControlFile.@Nullable Read read) throws IOException {
+        long size = read != null ? read.segmentSize() : instance.data.segmentSize();
+        List<LostCommits.Wal> branches = new ArrayList<>();
+        WalSegment last = Long.bitCount(size) == 1 ? lastSegment(instance, size) : null;
+        if (read == null) {
+            return last == null
+                    ? List.of()
+                    : List.of(new LostCommits.Wal(last.timeline(), last.start(), size));
+        }
+        ControlData control = read.control();
+        if (last != null
+                && !control.state().wasPrimary()
+                && last.timeline().isAfter(control.latestTimeline())) {
+            branches.add(new LostCommits.Wal(last.timeline(), control.checkpoint(), size));
+        }
+        branches.add(new LostCommits.Wal(control.latestTimeline(), control.checkpoint(), size));
+        return branches;
+    }
+
+    private static @Nullable WalSegment lastSegment(PostgresInstance instance, long size)
+            throws IOException {
+        Path directory = instance.data.walDirectory();
+        if (!Files.isDirectory(directory)) {
+            return null;
+        }
+        for (Path file : instance.data.segments().sorted(Comparator.reverseOrder()).toList()) {
+            WalSegment segment = WalSegment.parse(String.valueOf(file.getFileName()), size);
+            if (segment != null
+                    && segment.isBegunIn(directory)
+                    && instance.data.history(segment.timeline()) != null) {
+                return segment;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Fork fork(
+            PostgresInstance instance,
+            Timeline ours,
+            Lsn end,
+            SourceHistory theirs,
+            boolean diverged) {
+        TimelineHistory known =
+                Objects.requireNonNullElse(
+                        instance.data.effectiveHistory(ours), TimelineHistory.EMPTY);
+        Fork fork = Fork.between(ours, known, end, theirs.timeline(), theirs.history());
+        // Two promotions may have started timelines with the same number at the same position.
+        for (Lineage.Promotion own : lineage.promotions()) {
+            if (new Lineage(List.of(own)).conflictsWith(cluster.lineage())
+                    && !own.timeline().isAfter(ours)
+                    && (fork == null || own.at().isBefore(fork.at()))) {
+                return new Fork(own.timeline(), own.at());
+            }
+        }
+        if (fork != null || theirs.timeline().isAfter(ours)) {
+            return fork;
+        }
+        // The source of a clone may be a standby that has not replayed up to the promotion yet.
+        for (Lineage.Promotion next : cluster.lineage().promotions()) {
+            if (next.timeline().isAfter(ours)) {
+                return end.isAfter(next.at()) ? new Fork(ours, next.at()) : null;
+            }
+        }
+        return diverged && ours.equals(theirs.timeline()) && !known.isEmpty()
+                ? new Fork(ours, known.last().at())
+                : null;
+    }
+
+    /// The cluster knows nothing about a timeline that only this member has.
+    private boolean mayBeAcknowledged(LostCommits.Wal wal, Fork fork) {
+        return !fork.timeline().equals(wal.timeline())
+                || lineage.conflictsWith(cluster.lineage())
+                || !cluster.losslessEnds().containsKey(fork.timeline());
+    }
+
+    private String keep(PostgresInstance instance, LostCommits commits, boolean acknowledged)
+            throws IOException, InterruptedException {
+        String sentence = commits.sentence();
+        if (commits.isEmpty()) {
+            LOG.log(System.Logger.Level.INFO, sentence);
+            return sentence;
+        }
+        sentence += acknowledged ? "" : "; they were still waiting for a synchronous standby";
+        SavedWal saved = new SavedWal(instance);
+        try {
+            sentence += "; their WAL is saved in " + saved.save(commits, acknowledged);
+        } catch (IOException e) {
+            if (acknowledged) {
+                throw new IOException(
+                        "the WAL of commits that only this member may have could not be saved: free some space, or set"
+                                + " postgresql.keep_diverged_wal to a directory on another disk ("
+                                + Errors.text(e)
+                                + ")",
+                        e);
+            }
+            sentence += "; their WAL is not saved: " + Errors.text(e);
+        }
+        LOG.log(acknowledged ? System.Logger.Level.WARNING : System.Logger.Level.INFO, sentence);
+        lost = saved.lost();
+        return sentence;
+    }
+}

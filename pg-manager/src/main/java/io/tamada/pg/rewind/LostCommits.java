@@ -1,0 +1,231 @@
+package io.tamada.pg.rewind;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.pg.process.Command;
+import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.WalSegment;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The transactions that a stopped server has committed or prepared after a divergence point. They
+/// are read with `pg_waldump`, and only counted in memory.
+final class LostCommits {
+
+    private static final Duration READING_MAX = Duration.ofMinutes(10);
+
+    private static final Pattern COMMIT =
+            Pattern.compile(
+                    "tx:\\s*(\\d+), lsn: ([0-9A-F]+/[0-9A-F]+), prev \\S+ desc: (?:COMMIT|COMMIT_PREPARED|PREPARE)\\b"
+                            + "(?:.*?(\\d{4}-\\d\\d-\\d\\d [\\d:.]+ UTC))?");
+
+    /// Matches the last position that `pg_waldump` read. It always ends with an error, because it
+    /// does not know where the WAL ends.
+    private static final Pattern REACHED =
+            Pattern.compile("record (?:at|after) ([0-9A-F]+/[0-9A-F]+)");
+
+    private static final Pattern NO_FILE =
+            Pattern.compile("could not find file \"([0-9A-F]{24})\"");
+
+    /// The WAL of the local data.
+    ///
+    /// @param timeline its latest timeline
+    /// @param known a position that it is known to reach
+    record Wal(Timeline timeline, Lsn known, long segmentSize) {}
+
+    private record Commit(String transaction, Lsn at, String time) {}
+
+    private final PostgresInstance instance;
+    private final Wal wal;
+    private final Fork fork;
+    private long count;
+    private @Nullable Commit first;
+    private @Nullable Commit last;
+
+    /// Why there may be more; null if all WAL was read.
+    private @Nullable String gap;
+
+    private LostCommits(PostgresInstance instance, Wal wal, Fork fork) {
+        this.instance = instance;
+        this.wal = wal;
+        this.fork = fork;
+    }
+
+    static LostCommits after(Fork fork, PostgresInstance instance, Wal wal)
+            throws InterruptedException {
+        LostCommits lost = new LostCommits(instance, wal, fork);
+        lost.gap = lost.read(lost::count);
+        return lost;
+    }
+
+    private void count(Commit commit) {
+        first = Objects.requireNonNullElse(first, commit);
+        last = commit;
+        count++;
+    }
+
+    /// Whether there certainly is none.
+    boolean isEmpty() throws IOException {
+        return count == 0
+                && (gap == null || (!wal.known().isAfter(fork.at()) && segments().isEmpty()));
+    }
+
+    /// Returns a name that is the same whenever the same commits are found.
+    String name() {
+        return String.format(
+                Locale.ROOT,
+                "timeline-%s-%s-%08x",
+                fork.timeline(),
+                fork.at().toString().replace('/', '-'),
+                (count + " " + last).hashCode());
+    }
+
+    String sentence() {
+        String because = gap == null ? "" : "; could not read the WAL to its end: " + gap;
+        if (first == null || last == null) {
+            return "%s on timeline %s after the divergence point %s%s"
+                    .formatted(
+                            gap == null
+                                    ? "no transaction was committed"
+                                    : "it is unknown whether a transaction was committed",
+                            fork.timeline(),
+                            fork.at(),
+                            because);
+        }
+        return "%s%s committed transactions were lost in the failover: timeline %s from %s to %s, %s to %s%s"
+                .formatted(
+                        gap == null ? "" : "at least ",
+                        count,
+                        fork.timeline(),
+                        first.at(),
+                        last.at(),
+                        first.time(),
+                        last.time(),
+                        because);
+    }
+
+    /// Writes a heading and a line for each.
+    void list(Path file) throws IOException, InterruptedException {
+        try (Writer list = Files.newBufferedWriter(file)) {
+            list.write("transaction\tcommit record\ttime\n");
+            var _ =
+                    read(commit -> {
+                        try {
+                            list.write(
+                                    commit.transaction()
+                                            + "\t"
+                                            + commit.at()
+                                            + "\t"
+                                            + commit.time()
+                                            + "\n");
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /// Returns the segments that hold them, and the history files.
+    List<Path> files() throws IOException {
+        Path directory = instance.data.walDirectory();
+        List<Path> files = segments();
+        DataDirectory.names(directory, name -> name.endsWith(".history"))
+                .forEach(name -> files.add(directory.resolve(name)));
+        return files;
+    }
+
+    private List<Path> segments() throws IOException {
+        // The last record may continue in the next segment.
+        Lsn end = gap == null && last != null ? last.at().plus(wal.segmentSize()) : null;
+        List<Path> files = new ArrayList<>();
+        for (Path file : instance.data.segments().toList()) {
+            WalSegment segment =
+                    WalSegment.parse(String.valueOf(file.getFileName()), wal.segmentSize());
+            if (segment != null
+                    && !segment.timeline().isBefore(fork.timeline())
+                    && segment.end().isAfter(fork.at())
+                    && (end == null || !segment.start().isAfter(end))
+                    && segment.isBegunIn(instance.data.walDirectory())) {
+                files.add(file);
+            }
+        }
+        return files;
+    }
+
+    /// The server may have been on several timelines after the divergence point.
+    ///
+    /// @return why some WAL could not be read; null if all was
+    private @Nullable String read(Consumer<Commit> sink) throws InterruptedException {
+        Lsn from = fork.at();
+        String problem = null;
+        TimelineHistory history =
+                Objects.requireNonNullElse(
+                        instance.data.effectiveHistory(wal.timeline()), TimelineHistory.EMPTY);
+        for (TimelineHistory.Switch ended : history.switches()) {
+            if (!ended.parent().isBefore(fork.timeline()) && ended.at().isAfter(from)) {
+                String found = read(ended.parent(), from, ended.at(), sink);
+                problem = found != null ? found : problem;
+                from = ended.at();
+            }
+        }
+        String found = read(wal.timeline(), from, null, sink);
+        return found != null ? found : problem;
+    }
+
+    /// @param end null for the end of the WAL
+    private @Nullable String read(
+            Timeline timeline, Lsn from, @Nullable Lsn end, Consumer<Commit> sink)
+            throws InterruptedException {
+        String program = instance.version().atLeast(100_000) ? "pg_waldump" : "pg_xlogdump";
+        Command command =
+                Command.of(
+                                instance.binaries.path(program),
+                                "--timeline=" + timeline.value(),
+                                "--path=" + instance.data.walDirectory(),
+                                "--start=" + from,
+                                "--rmgr=Transaction")
+                        .plus(end == null ? List.of() : List.of("--end=" + end))
+                        .with(Map.of("LANG", "C", "LC_ALL", "C", "TZ", "UTC"))
+                        .onOutputLine(line -> {
+                            Matcher m = COMMIT.matcher(line);
+                            if (m.find()) {
+                                String time = Objects.requireNonNullElse(m.group(3), "");
+                                sink.accept(new Commit(m.group(1), Lsn.parse(m.group(2)), time));
+                            }
+                        });
+        CommandResult result = instance.runner.run(command, READING_MAX);
+        return !result.succeeded()
+                        && reached(result).isBefore(Objects.requireNonNullElse(end, wal.known()))
+                ? result.problem(program)
+                : null;
+    }
+
+    private Lsn reached(CommandResult result) {
+        Matcher record = REACHED.matcher(result.err());
+        if (record.find()) {
+            return Lsn.parse(record.group(1));
+        }
+        Matcher file = NO_FILE.matcher(result.err());
+        WalSegment missing =
+                file.find() ? WalSegment.parse(file.group(1), wal.segmentSize()) : null;
+        return missing == null ? Lsn.ZERO : missing.start();
+    }
+}

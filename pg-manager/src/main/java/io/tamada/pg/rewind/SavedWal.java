@@ -1,0 +1,279 @@
+package io.tamada.pg.rewind;
+
+import io.tamada.ha.model.Errors;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.process.Mounts;
+import io.tamada.pg.process.OwnUser;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.DataRemoval;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The directories with the WAL of commits that a rewind or a clone has discarded.
+///
+/// None is inside the data or the WAL directory: `pg_rewind` would delete it, and a base backup
+/// needs them empty. Among the places are both of those for the intent record, without which
+/// neither operation begins.
+final class SavedWal {
+
+    private static final System.Logger LOG = System.getLogger(SavedWal.class.getName());
+
+    /// Clients may have seen these commits acknowledged. Only an operator deletes them.
+    private static final String LOST = ".lost";
+
+    /// No client has. The oldest make room for new ones.
+    private static final String UNCONFIRMED = ".unconfirmed";
+
+    private static final String INCOMPLETE = ".incomplete";
+    private static final String PLACE = ".diverged";
+    private static final String LIST = "transactions.txt";
+
+    private static final int UNCONFIRMED_MAX = 3;
+    private static final long UNCONFIRMED_BYTES_MAX = 1L << 30;
+
+    /// What stays free for the list, and for the server that may share the disk.
+    private static final long RESERVE_BYTES = 64L << 20;
+
+    private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
+
+    private final PostgresInstance instance;
+
+    SavedWal(PostgresInstance instance) {
+        this.instance = instance;
+    }
+
+    /// Returns the directories with commits that clients may have seen acknowledged.
+    List<Path> lost() throws IOException {
+        return find(LOST);
+    }
+
+    /// Saves commits durably in the first place that takes them, unless an earlier attempt has.
+    ///
+    /// @param acknowledged whether clients may have seen them acknowledged
+    /// @return their directory
+    Path save(LostCommits commits, boolean acknowledged) throws IOException, InterruptedException {
+        String stem = prefix() + commits.name();
+        String kind = acknowledged ? LOST : UNCONFIRMED;
+        List<Path> files = commits.files();
+        for (Path earlier : find(kind)) {
+            if (earlier.endsWith(stem + kind)
+                    && files.stream().allMatch(file -> Files.exists(copy(file, earlier)))) {
+                // That attempt may have ended right after the renaming.
+                DurableFiles.syncTree(earlier);
+                return earlier;
+            }
+        }
+        long bytes = size(files);
+        if (!acknowledged) {
+            makeRoom(bytes);
+        }
+        for (Path left : find(INCOMPLETE)) {
+            DataRemoval.deleteTree(left);
+        }
+        List<String> problems = new ArrayList<>();
+        for (Path place : byPreference()) {
+            try {
+                check(place, (acknowledged ? bytes : 2 * bytes) + RESERVE_BYTES);
+                if (!isUsable(DurableFiles.createDirectories(place))) {
+                    throw new IOException("it belongs to another user");
+                }
+                Path directory = place.resolve(stem + kind);
+                write(commits, files, place.resolve(stem + INCOMPLETE), directory);
+                problems.forEach(problem ->
+                        LOG.log(System.Logger.Level.INFO, "Could not save WAL in {0}", problem));
+                return directory;
+            } catch (IOException e) {
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
+                problems.add(place + " (" + Errors.text(e) + ")");
+            }
+        }
+        throw new IOException("no place for it: " + String.join(", ", problems));
+    }
+
+    private static void write(LostCommits commits, List<Path> files, Path work, Path directory)
+            throws IOException, InterruptedException {
+        try {
+            DurableFiles.createDirectories(work);
+            commits.list(work.resolve(LIST));
+            for (Path file : files) {
+                Files.copy(file, copy(file, work));
+            }
+            DataDirectory.each(
+                    work, file -> Files.setPosixFilePermissions(file, DurableFiles.OWNER_ONLY));
+            DurableFiles.syncTree(work);
+            // This is what an operator has left of an earlier copy of the same commits.
+            DataRemoval.deleteTree(directory);
+            DurableFiles.move(work, directory);
+        } finally {
+            DataRemoval.deleteTree(work);
+        }
+    }
+
+    private static Path copy(Path file, Path directory) {
+        return directory.resolve(file.getFileName());
+    }
+
+    /// Returns why not even one segment could be saved; null if it could. Changes nothing.
+    @Nullable String obstacle() {
+        List<String> problems = new ArrayList<>();
+        for (Path place : places()) {
+            try {
+                check(place, instance.data.segmentSize() + RESERVE_BYTES);
+                return null;
+            } catch (IOException e) {
+                problems.add(place + " (" + Errors.text(e) + ")");
+            }
+        }
+        return String.join(", ", problems);
+    }
+
+    private void check(Path place, long bytes) throws IOException {
+        Path existing = Mounts.nearestExisting(place);
+        if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
+            throw new IOException("it is not writable");
+        }
+        String type = fileSystem(place);
+        if (!isConfigured(place)
+                && IN_MEMORY.contains(type)
+                && !type.equals(fileSystem(instance.data.walDirectory()))) {
+            throw new IOException("it is in memory");
+        }
+        long free = existing.toFile().getUsableSpace();
+        if (free < bytes) {
+            throw new IOException(
+                    "%s MB are needed, and %s MB are free".formatted(bytes >> 20, free >> 20));
+        }
+    }
+
+    /// Deletes the oldest unconfirmed commits until these bytes fit within the limits.
+    private void makeRoom(long bytes) throws IOException {
+        if (bytes > UNCONFIRMED_BYTES_MAX) {
+            throw new IOException("it is larger than " + (UNCONFIRMED_BYTES_MAX >> 20) + " MB");
+        }
+        List<Path> earlier = find(UNCONFIRMED);
+        earlier.sort(Comparator.comparingLong(directory -> -directory.toFile().lastModified()));
+        long total = bytes;
+        int count = 1;
+        for (Path directory : earlier) {
+            total += size(DataDirectory.entries(directory));
+            if (++count > UNCONFIRMED_MAX || total > UNCONFIRMED_BYTES_MAX) {
+                LOG.log(
+                        System.Logger.Level.INFO,
+                        "Deleting {0} to make room for newer WAL",
+                        directory);
+                DataRemoval.deleteTree(directory);
+            }
+        }
+    }
+
+    private static long size(List<Path> files) {
+        return files.stream().mapToLong(file -> file.toFile().length()).sum();
+    }
+
+    /// Members may share the configured place, so only this member's directories count.
+    private List<Path> find(String kind) throws IOException {
+        Pattern own =
+                Pattern.compile(
+                        Pattern.quote(prefix()) + "timeline-[-0-9A-Fa-f]+" + Pattern.quote(kind));
+        List<Path> found = new ArrayList<>();
+        for (Path place : places()) {
+            if (isUsable(place)) {
+                for (String name : DataDirectory.names(place, own.asMatchPredicate())) {
+                    Path directory = place.resolve(name);
+                    if (Files.isDirectory(directory) && !DataDirectory.isEmpty(directory)) {
+                        found.add(directory);
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    private String prefix() {
+        return instance.settings.name.value().replace('/', '_') + "-";
+    }
+
+    /// A default place may be in a directory that everyone can write to.
+    private boolean isUsable(Path place) throws IOException {
+        try {
+            return Files.isDirectory(place)
+                    && Files.isReadable(place)
+                    && (isConfigured(place)
+                            || Files.getAttribute(place, "unix:uid", LinkOption.NOFOLLOW_LINKS)
+                                    .equals(OwnUser.id())
+                            || !isShared(place.resolveSibling(".")));
+        } catch (NoSuchFileException _) {
+            return false;
+        }
+    }
+
+    private static boolean isShared(Path directory) throws IOException {
+        return Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE);
+    }
+
+    private boolean isConfigured(Path place) {
+        return place.equals(instance.settings.keepDivergedWal);
+    }
+
+    /// A container's own file system is deleted with the container, so it comes last.
+    private List<Path> byPreference() {
+        return places().stream()
+                .sorted(
+                        Comparator.comparing(place ->
+                                !isConfigured(place) && fileSystem(place).equals("overlay")))
+                .toList();
+    }
+
+    private List<Path> places() {
+        Path root = instance.data.root();
+        Path data = Mounts.target(root);
+        Path wal = Mounts.target(instance.data.walDirectory());
+        String unique =
+                "tamada-"
+                        + UUID.nameUUIDFromBytes(root.toString().getBytes(StandardCharsets.UTF_8))
+                        + PLACE;
+        return Stream.of(
+                        instance.settings.keepDivergedWal,
+                        beside(root),
+                        beside(data),
+                        beside(wal),
+                        Path.of(System.getProperty("user.home", "."))
+                                .toAbsolutePath()
+                                .resolve(unique),
+                        instance.settings.pgpass.resolveSibling(unique))
+                .filter(Objects::nonNull)
+                .filter(place -> Stream.of(data, wal).noneMatch(Mounts.target(place)::startsWith))
+                .distinct()
+                .toList();
+    }
+
+    private static Path beside(Path directory) {
+        return directory.resolveSibling(directory.getFileName() + PLACE);
+    }
+
+    /// Returns the type of the file system that has the path, or would get it; empty if unknown.
+    private static String fileSystem(Path path) {
+        try {
+            return Files.getFileStore(Mounts.nearestExisting(path)).type();
+        } catch (IOException _) {
+            return "";
+        }
+    }
+}

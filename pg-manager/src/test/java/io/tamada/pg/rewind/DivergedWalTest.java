@@ -1,0 +1,269 @@
+package io.tamada.pg.rewind;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.pg.Leases;
+import io.tamada.pg.TestServer;
+import io.tamada.pg.process.Background;
+import io.tamada.pg.server.ServerAlarms;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.DataRemoval;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/// `one` was the primary, and `two` was promoted without its last commits.
+@Tag("integration")
+@Isolated("changes user.home")
+class DivergedWalTest {
+
+    private static final String ROW = "the only copy of this row";
+    private static final PostgresTask STOP =
+            new PostgresTask.Stop(
+                    PostgresTask.Stop.Mode.FAST, false, null, PostgresTask.Stop.Reason.SHUTDOWN);
+    private static final ClusterStatus LOSSLESS =
+            ClusterStatus.UNKNOWN.withLosslessEnds(Map.of(Timeline.FIRST, Lsn.of(1)));
+
+    @TempDir Path folder;
+    private final String home = System.getProperty("user.home");
+    private TestServer one;
+    private TestServer two;
+
+    @BeforeEach
+    void start() throws IOException {
+        one = new TestServer("one", folder);
+        two = new TestServer("two", folder);
+        System.setProperty("user.home", Files.createDirectory(folder.resolve("home")).toString());
+        one.bootstrap(two);
+        two.apply(new PostgresOrder.Follow(Upstream.none(), false));
+        two.await("detached", s -> s instanceof LocalPostgres.Standby b && !b.isStreaming());
+    }
+
+    @AfterEach
+    void stop() {
+        System.setProperty("user.home", home);
+        one.close();
+        two.close();
+    }
+
+    private void failOver() {
+        two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        two.sql("CHECKPOINT");
+        one.succeed(STOP);
+    }
+
+    private void loseACommit() {
+        one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
+        failOver();
+    }
+
+    private PostgresTask rewind() {
+        return new PostgresTask.Rewind(two.upstream());
+    }
+
+    private PostgresTask reinit() {
+        return new PostgresTask.Reinitialize(two.upstream(), false);
+    }
+
+    private String save(ClusterStatus status) throws IOException {
+        try (Background background = new Background(new SystemTime())) {
+            DivergedWal wal = new DivergedWal(background);
+            wal.expect(status);
+            return Objects.requireNonNull(
+                    wal.save(one.site(), two.site().localAddress(false), true));
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private List<Problem> alarms() {
+        return one.manager.currentProblems().stream()
+                .filter(problem -> problem.code().equals(ServerAlarms.COMMITS_LOST))
+                .toList();
+    }
+
+    private List<Path> saved() throws IOException {
+        try (Stream<Path> all = Files.walk(folder, 3)) {
+            return all.filter(path -> path.toString().matches(".*/one-timeline-[^/]*")).toList();
+        }
+    }
+
+    private Path assertRowIsSaved(String ending) throws IOException {
+        assertThat(saved()).singleElement().asString().endsWith(ending);
+        Path directory = saved().getFirst();
+        assertThat(mode(directory)).isEqualTo("rwx------");
+        boolean found = false;
+        for (Path file : DataDirectory.entries(directory)) {
+            assertThat(mode(file)).isEqualTo("rw-------");
+            found |= Files.readString(file, StandardCharsets.ISO_8859_1).contains(ROW);
+        }
+        assertThat(found).isTrue();
+        return directory;
+    }
+
+    private static String mode(Path file) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    /// A file with the name of a place makes that place unusable.
+    private void blockEveryPlace() throws IOException {
+        Files.createFile(folder.resolve("one.diverged"));
+        Path closed = folder.resolve("home");
+        Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("r-x------"));
+        one.section.put("pgpass", closed.resolve("pgpass").toString());
+        one.restartAgent();
+    }
+
+    private void openHome() throws IOException {
+        Files.setPosixFilePermissions(
+                folder.resolve("home"), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
+    void theAlarmAfterARewindOutlastsTheAgentAndEndsWithTheFiles() throws IOException {
+        loseACommit();
+        one.succeed(rewind());
+        Path directory = assertRowIsSaved(".lost");
+        assertThat(directory).hasParent(folder.resolve("one.diverged"));
+
+        one.restartAgent();
+        one.await("the alarm", _ -> !alarms().isEmpty());
+        assertThat(alarms().getFirst().message()).contains(directory.toString());
+        DataRemoval.deleteTree(directory);
+        one.await("the end of the alarm", _ -> alarms().isEmpty());
+    }
+
+    @Test
+    void aCloneSavesTheCommitsOfDataWhoseControlFileIsDamaged() throws IOException {
+        loseACommit();
+        Files.write(one.data().resolve("global/pg_control"), new byte[10]);
+        one.succeed(reinit());
+        assertRowIsSaved(".lost");
+        assertThat(alarms()).hasSize(1);
+    }
+
+    @Test
+    void aCloneFromAStandbyThatIsStillOnTheOldTimelineSavesTheCommits() throws IOException {
+        String end = two.sql("SELECT pg_last_wal_replay_lsn()");
+        one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
+        one.succeed(STOP);
+        var _ =
+                save(
+                        new ClusterStatus(
+                                Lsn.ZERO,
+                                Map.of(),
+                                Set.of(),
+                                Lineage.parse("1@0/0 2@" + end),
+                                null));
+        assertRowIsSaved(".lost");
+    }
+
+    @Test
+    void nothingIsDiscardedUntilThereIsAPlace() throws IOException {
+        loseACommit();
+        assertThat(DivergedWal.obstacle(one.site().settings)).isNull();
+        blockEveryPlace();
+        assertThat(DivergedWal.obstacle(one.site().settings)).contains("not writable");
+        for (PostgresTask task : List.of(rewind(), reinit())) {
+            assertThat(one.run(task))
+                    .isInstanceOfSatisfying(
+                            TaskResult.Failed.class,
+                            failed -> {
+                                assertThat(failed.problem()).contains("keep_diverged_wal");
+                                assertThat(failed.retry()).isTrue();
+                            });
+        }
+        openHome();
+        one.succeed(reinit());
+        assertThat(assertRowIsSaved(".lost")).startsWith(folder.resolve("home"));
+    }
+
+    @Test
+    void unconfirmedCommitsRaiseNoAlarmAndDisplaceOnlyTheOldestOfTheirKind() throws IOException {
+        loseACommit();
+        List<String> earlier =
+                List.of(
+                        "one-timeline-1.unconfirmed",
+                        "one-timeline-2.unconfirmed",
+                        "one-timeline-3.unconfirmed",
+                        "two-timeline-1.unconfirmed",
+                        "one-timeline-1-0-3000148");
+        Path place = folder.resolve("one.diverged");
+        for (String name : earlier) {
+            Path directory = Files.createDirectories(place.resolve(name));
+            Files.createFile(directory.resolve("transactions.txt"));
+            Files.setLastModifiedTime(
+                    directory, FileTime.fromMillis(1000L * earlier.indexOf(name)));
+        }
+        one.manager.expectStatus(LOSSLESS);
+        one.succeed(rewind());
+        assertThat(alarms()).isEmpty();
+        assertThat(place.resolve(earlier.getFirst())).doesNotExist();
+        for (String name : earlier.subList(1, earlier.size())) {
+            assertThat(place.resolve(name)).exists();
+            DataRemoval.deleteTree(place.resolve(name));
+        }
+        assertRowIsSaved(".unconfirmed");
+    }
+
+    @Test
+    void unconfirmedCommitsWithoutAPlaceDoNotKeepTheMemberOut() throws IOException {
+        loseACommit();
+        blockEveryPlace();
+        assertThat(save(LOSSLESS)).contains("their WAL is not saved");
+        openHome();
+    }
+
+    @Test
+    void aRepeatedAttemptMakesNoSecondCopy() throws IOException {
+        loseACommit();
+        assertThat(save(ClusterStatus.UNKNOWN)).startsWith("1 committed transactions were lost");
+        one.succeed(reinit());
+        assertRowIsSaved(".lost");
+    }
+
+    @Test
+    void walWithoutACommitIsNotSaved() throws IOException {
+        failOver();
+        one.succeed(rewind());
+        assertThat(saved()).isEmpty();
+        assertThat(alarms()).isEmpty();
+    }
+
+    @Test
+    void walThatCannotBeReadIsNotTakenForNothing() throws IOException {
+        loseACommit();
+        for (Path file : one.site().data.segments().toList()) {
+            Files.delete(file);
+        }
+        assertThat(save(ClusterStatus.UNKNOWN))
+                .startsWith("it is unknown")
+                .contains("could not find");
+        assertThat(saved()).singleElement().asString().endsWith(".lost");
+    }
+}
