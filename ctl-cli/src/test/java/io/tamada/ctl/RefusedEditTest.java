@@ -65,6 +65,8 @@ class RefusedEditTest {
         String replace = "edit-config --force --replace -";
 
         assertThat(bench.run(replace, "ttl: 40").err()).contains("has no synchronous_mode");
+        assertThat(bench.run(replace, "{ttl: 40, maximum_lag_on_failover: 1048576}").err())
+                .contains("has no synchronous_mode");
         assertThat(bench.valueOf("config")).doesNotContain("ttl");
 
         assertThat(bench.run(replace, "{ttl: 40, synchronous_mode: false}").code()).isZero();

@@ -100,7 +100,7 @@ class ArchitectureTest {
                     Map.entry("port", Set.of("model", "time", "dcs")),
                     Map.entry("reconcile", Set.of("model", "time")),
                     Map.entry("storage", Set.of("model")),
-                    Map.entry("limits", Set.of("model")),
+                    Map.entry("limits", Set.of("model", "settings")),
                     Map.entry("health", Set.of("model")),
                     Map.entry("upgrade", Set.of("model", "dcs", "port")),
                     Map.entry(

@@ -14,7 +14,7 @@ public final class ReplicationChoice {
     /// Whether a dynamic configuration names a mode, accepts a loss, or has synchronous standbys of
     /// its own.
     public static boolean isMadeIn(ConfigDocument dynamic) {
-        return dynamic.at(DynamicKeys.SYNCHRONOUS_MODE.name()) != null
+        return namesMode(dynamic)
                 || dynamic.at(DynamicKeys.MAXIMUM_LAG_ON_FAILOVER.name()) != null
                 || namesStandbys(dynamic);
     }
@@ -32,8 +32,12 @@ public final class ReplicationChoice {
         // A standby cluster keeps its mode for the time after its promotion.
         ReplicationMode mode =
                 ClusterSettings.of(before.with("standby_cluster", null)).replication();
-        return mode instanceof ReplicationMode.Asynchronous || isMadeIn(replacement)
+        return mode instanceof ReplicationMode.Asynchronous || namesMode(replacement)
                 ? null
                 : "The new configuration has no synchronous_mode, which would turn synchronous replication off. Add that setting, with the value false if you intend that";
+    }
+
+    private static boolean namesMode(ConfigDocument dynamic) {
+        return dynamic.at(DynamicKeys.SYNCHRONOUS_MODE.name()) != null;
     }
 }
