@@ -9,6 +9,9 @@ import io.tamada.harness.Member;
 import io.tamada.harness.Sql;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Freezer;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -23,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
-import org.postgresql.copy.CopyIn;
+import org.postgresql.copy.CopyManager;
 
 /// The JDBC driver reports no success for a commit that the synchronous standby has not confirmed.
 @Tag("integration")
@@ -39,7 +42,7 @@ class CancelledCommitTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     private interface Call {
-        void on(Connection connection, Statement statement) throws SQLException;
+        void on(Connection connection, Statement statement) throws SQLException, IOException;
     }
 
     /// A single member in strict mode, whose application role gets no warnings by default.
@@ -75,6 +78,8 @@ class CancelledCommitTest {
             return SUCCESS;
         } catch (SQLException e) {
             return e.getSQLState();
+        } catch (IOException e) {
+            return e.toString();
         }
     }
 
@@ -102,6 +107,22 @@ class CancelledCommitTest {
         };
     }
 
+    private static Map<String, Call> copies() {
+        return Map.of(
+                "COPY FROM",
+                (c, _) -> copyApi(c).copyIn("COPY orders FROM STDIN", new StringReader("x\n")),
+                "COPY TO",
+                (c, _) ->
+                        copyApi(c)
+                                .copyOut(
+                                        "COPY (" + INSERT + " RETURNING 1) TO STDOUT",
+                                        new StringWriter()));
+    }
+
+    private static CopyManager copyApi(Connection connection) throws SQLException {
+        return connection.unwrap(PGConnection.class).getCopyAPI();
+    }
+
     private static Map<String, Call> commits() {
         Map<String, Call> calls = new LinkedHashMap<>();
         calls.put("auto-commit", (_, s) -> s.execute(INSERT));
@@ -120,16 +141,7 @@ class CancelledCommitTest {
         calls.put(
                 "a procedure that fails later",
                 (_, s) -> s.execute("DO $$BEGIN " + INSERT + "; COMMIT; RAISE 'no'; END$$"));
-        calls.put(
-                "COPY",
-                (c, _) -> {
-                    CopyIn copy =
-                            c.unwrap(PGConnection.class)
-                                    .getCopyAPI()
-                                    .copyIn("COPY orders FROM STDIN");
-                    copy.writeToCopy(new byte[] {'x', '\n'}, 0, 2);
-                    copy.endCopy();
-                });
+        calls.putAll(copies());
         calls.put("after SET", after("SET client_min_messages = error"));
         calls.put("after DISCARD", after("DISCARD ALL"));
         return calls;
@@ -147,6 +159,12 @@ class CancelledCommitTest {
             outcomes.put(call.getKey(), result.get());
             assertThat(outcome(CancelledCommitTest::read, statement)).isEqualTo(SUCCESS);
         }
+        for (Map.Entry<String, Call> copy : copies().entrySet()) {
+            Future<String> result =
+                    waiting(primary, copy.getValue(), open(cluster).createStatement());
+            primary.query("SELECT pg_terminate_backend(pid)" + WAITING);
+            outcomes.put(copy.getKey() + " on a lost connection", result.get());
+        }
 
         Statement statement = open(cluster).createStatement();
         Future<String> result = waiting(primary, (_, s) -> s.execute(HIDDEN), statement);
@@ -161,6 +179,30 @@ class CancelledCommitTest {
                 .allSatisfy((call, state) -> assertThat(state).as(call).isEqualTo("08007"));
 
         assertAReleasedCommitSucceeds(cluster);
+    }
+
+    @Test
+    void aTimeoutIsAnUnknownOutcomeWithoutStrictModeToo() throws Exception {
+        Cluster cluster =
+                clusters.in(folder)
+                        .members(2)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        .dynamic("synchronous_mode: true")
+                        .start();
+        cluster.awaitSynchronousStandby();
+        Member primary = cluster.awaitPrimary();
+        Statement statement = open(cluster).createStatement();
+        statement.execute("CREATE TABLE orders (item text)");
+        // The agent would go on without the standby, and so release the commit.
+        ProcessHandle agent = primary.agent().orElseThrow();
+        Freezer.freeze(agent);
+        try {
+            cluster.membersExcept(primary).getFirst().killHost();
+            statement.setQueryTimeout(1);
+            assertThat(outcome((_, s) -> s.execute(INSERT), statement)).isEqualTo("08007");
+        } finally {
+            Freezer.thaw(agent);
+        }
     }
 
     private static void read(Connection connection, Statement statement) throws SQLException {

@@ -26,6 +26,8 @@ import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
 import org.postgresql.copy.CopyIn;
 import org.postgresql.copy.CopyManager;
+import org.postgresql.copy.CopyOperation;
+import org.postgresql.copy.CopyOut;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.jdbc.PgStatement;
 
@@ -45,6 +47,8 @@ final class JdbcProxy implements InvocationHandler {
             Pattern.compile("(?im)\\bcommit\\b|\\bprepare\\s+transaction\\b|(^|;|\\*/)\\s*end\\b");
 
     private static final Pattern QUERY = Pattern.compile("(?i)\\s*select\\b");
+    private static final Pattern MODIFIES =
+            Pattern.compile("(?i)\\b(insert|update|delete|merge)\\b");
 
     private static final List<Class<?>> INTERFACES =
             List.of(
@@ -56,6 +60,7 @@ final class JdbcProxy implements InvocationHandler {
                     PGStatement.class,
                     ResultSet.class,
                     CopyIn.class,
+                    CopyOut.class,
                     DatabaseMetaData.class);
 
     private static final ClassValue<Class<?>[]> IMPLEMENTED =
@@ -161,7 +166,7 @@ final class JdbcProxy implements InvocationHandler {
         boolean sent = session.isOnPrimary() && !session.isClosed();
         boolean autoCommit = sent && isAutoCommit();
         String text = first instanceof String given ? given : sql;
-        Object warned = target instanceof CopyIn ? session.connection() : target;
+        Object warned = target instanceof CopyOperation ? session.connection() : target;
         SQLWarning earlier = CancelledWaits.latestWarning(warned);
         cancelled = false;
         session.cancelRequested(false);
@@ -173,6 +178,11 @@ final class JdbcProxy implements InvocationHandler {
             result = method.invoke(target, args);
         } catch (InvocationTargetException e) {
             failure = e;
+        }
+
+        if (failure == null && target instanceof CopyOperation copy && copy.isActive()) {
+            // Only the last call commits, and the connection takes no other statement before it.
+            return result;
         }
 
         // A batch or a procedure can fail after a commit. A function can hide the warning, so a
@@ -198,16 +208,24 @@ final class JdbcProxy implements InvocationHandler {
         return result;
     }
 
-    /// `CopyManager` is a class, whose other `copyIn` methods call this one.
+    /// `CopyManager` is a class, whose other methods of the same names call these.
     private CopyManager copyManager() throws SQLException {
         return new CopyManager(session.connection().unwrap(BaseConnection.class)) {
             @Override
             public CopyIn copyIn(String command) throws SQLException {
-                return (CopyIn)
-                        new JdbcProxy(session, retired, super.copyIn(command), JdbcProxy.this, "")
-                                .proxy;
+                return (CopyIn) wrapCopy(super.copyIn(command), command);
+            }
+
+            @Override
+            public CopyOut copyOut(String command) throws SQLException {
+                CopyOut copy = super.copyOut(command);
+                return MODIFIES.matcher(command).find() ? (CopyOut) wrapCopy(copy, command) : copy;
             }
         };
+    }
+
+    private Object wrapCopy(CopyOperation copy, String command) {
+        return new JdbcProxy(session, retired, copy, this, command).proxy;
     }
 
     private boolean wasCancelled(long begunNanos) throws SQLException {
@@ -231,7 +249,7 @@ final class JdbcProxy implements InvocationHandler {
     /// Whether the call sends something that can end in a commit.
     private static boolean isWrite(String method, @Nullable Object first) {
         return switch (method) {
-            case "commit", "endCopy", "insertRow", "updateRow", "deleteRow" -> true;
+            case "commit", "endCopy", "readFromCopy", "insertRow", "updateRow", "deleteRow" -> true;
             case "setAutoCommit" -> Boolean.TRUE.equals(first);
             default -> method.startsWith("execute");
         };
