@@ -74,6 +74,11 @@ class GeneratedConfigurationTest {
                     agent.awaitLeading(restPort);
                     assertThat(server.query("SHOW work_mem")).isEqualTo("5MB");
                     hears(serviceManager, "READY=1");
+                    Eventually.await(
+                            "the copied trust rules are reported",
+                            () ->
+                                    Files.readString(file.resolveSibling("agent.out"))
+                                            .contains("trust rules of initdb"));
                     Files.writeString(
                             file, Files.readString(file).replace("level: INFO", "level: DEBUG"));
                     agent.reload();

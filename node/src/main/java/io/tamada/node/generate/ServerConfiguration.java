@@ -4,6 +4,7 @@ import static io.tamada.node.generate.Template.UNFILLED;
 import static io.tamada.node.generate.Template.map;
 
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.pg.hba.InitialRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +85,11 @@ record ServerConfiguration(RunningServer server, Dsn dsn, OwnAddress own) {
             if (directory != null && rules.equals(directory.resolve("pg_" + kind + ".conf"))) {
                 List<String> lines = lines(rules);
                 if (!lines.isEmpty()) {
-                    section.put("pg_" + kind, lines);
+                    section.put(
+                            "pg_" + kind,
+                            kind.equals("hba")
+                                    ? lines.stream().map(InitialRules::copied).toList()
+                                    : lines);
                 }
             } else {
                 parameters.put(kind + "_file", rules.toString());

@@ -17,6 +17,9 @@ public record InitialRules(List<String> hba, List<String> ident) {
     /// that it reaches every clone and ends when the user replaces the rules.
     private static final String ON_SOCKET = " # the agent, which has no password";
 
+    /// Marks a rule that was copied into the configuration, and that the user has not chosen.
+    private static final String COPIED = " # from initdb";
+
     private static final String SOCKET = "/";
 
     /// @param overSocket the value of `use_unix_socket`
@@ -72,17 +75,30 @@ public record InitialRules(List<String> hba, List<String> ident) {
     public static List<HbaRules.Rule> trustingEverybody(List<String> hba, List<String> written) {
         HbaRules rules = HbaRules.of(hba);
         List<List<String>> chosen =
-                HbaRules.of(written).rules().stream().map(HbaRules.Rule::fields).toList();
+                HbaRules.of(written.stream().filter(line -> !line.endsWith(COPIED)).toList())
+                        .rules()
+                        .stream()
+                        .map(HbaRules.Rule::fields)
+                        .toList();
         return Stream.of("postgres", "replication")
                 .flatMap(database ->
                         Stream.of(SOCKET, "127.0.0.1", "::1")
                                 .flatMap(host ->
                                         rules.candidates(database, "", host, false).stream()))
-                .filter(rule ->
-                        String.join(" ", rule.fields())
-                                .matches(
-                                        "(local|host) (all|replication) all (127\\.0\\.0\\.1/32|::1/128)? trust"))
+                .filter(InitialRules::isOfInitdb)
                 .filter(rule -> !chosen.contains(rule.fields()))
                 .toList();
+    }
+
+    /// Returns a line of an existing file as it goes into `postgresql.pg_hba`.
+    public static String copied(String line) {
+        boolean trusts =
+                HbaRules.of(List.of(line)).rules().stream().anyMatch(InitialRules::isOfInitdb);
+        return trusts && !line.endsWith(COPIED) ? line + COPIED : line;
+    }
+
+    private static boolean isOfInitdb(HbaRules.Rule rule) {
+        return String.join(" ", rule.fields())
+                .matches("(local|host) (all|replication) all (127\\.0\\.0\\.1/32|::1/128)? trust");
     }
 }
