@@ -91,6 +91,7 @@ import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
 import io.tamada.pg.timeline.ResentSegment;
 import io.tamada.pg.timeline.TargetTimeline;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -453,7 +454,7 @@ public final class PostgresManager implements PostgresControl {
         walShortage = WalSpace.shortage(now, asked, redo);
         replay.update(asked, look.hasRecoveryConflict() || readBack.delaysReplay(), time.nanos());
         isPrimary = seen instanceof LocalPostgres.Primary;
-        slotRecord.update(now.data, asked);
+        slotRecord.update(now.data, asked, restoredSlots(now));
         idleSlots.update(
                 seen,
                 this::owner,
@@ -470,6 +471,14 @@ public final class PostgresManager implements PostgresControl {
         promotionArchive.update(now, seen);
         archive.update(now, seen, dataFacts.history(), memory.ordered.cluster());
         return seen;
+    }
+
+    /// Returns the permanent slots while a bootstrap restores data that an agent has managed.
+    private Set<String> restoredSlots(PostgresInstance now) {
+        return memory.creation.isBootstrapping()
+                        && Files.exists(now.data.file(ServerSettings.RESTORED_DYNAMIC_COPY))
+                ? memory.ordered.cluster().permanentSlots().keySet()
+                : Set.of();
     }
 
     /// Without `use_slots` every slot is the operator's. A managed slot that no member or setting

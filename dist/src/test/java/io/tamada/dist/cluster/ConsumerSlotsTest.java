@@ -8,6 +8,7 @@ import io.tamada.testkit.server.EtcdServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,55 @@ class ConsumerSlotsTest {
         cluster.switchOver(first, second);
         awaitSlots(first, second.name());
         awaitSlots(second, first.name() + " reader");
+    }
+
+    @Test
+    void aFormerPrimaryDropsSlotsThatAreNotOnItsRecord() throws Exception {
+        Cluster cluster =
+                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
+        cluster.awaitHealthy();
+        Member first = cluster.awaitPrimary();
+        Member second = cluster.membersExcept(first).getFirst();
+        first.query("SELECT pg_create_physical_replication_slot('wal', true)");
+
+        first.stop();
+        // As Patroni or an earlier release leaves it.
+        Files.deleteIfExists(first.data().resolve("tamada.slots"));
+        cluster.awaitPrimaryAmong(List.of(second));
+        first.start();
+
+        awaitSlots(first, second.name());
+    }
+
+    @Test
+    void aRestoreDoesNotCreateALogicalSlotThatItsBackupDoesNotList() throws Exception {
+        EtcdServer etcd = clusters.etcd(folder);
+        Cluster cluster =
+                clusters.in(folder)
+                        .members(1)
+                        .dcs(Dcs.etcd(etcd.port()))
+                        .parameters("wal_level: logical")
+                        .start();
+        Member primary = cluster.awaitPrimary();
+        Eventually.await(
+                "the data has the configuration",
+                () -> Files.exists(primary.data().resolve("patroni.dynamic.json")));
+        primary.stop();
+        Path backup = Files.move(primary.data(), primary.folder().resolve("backup"));
+        etcd.control("del", "--prefix", "/");
+
+        primary.edit(
+                """
+                bootstrap:
+                  method: restore
+                  restore: {command: 'cp -aT %s %s', no_params: true}
+                  dcs: {slots: {feed: {database: postgres, plugin: test_decoding}, wal: {type: physical}}}
+                """
+                        .formatted(backup, primary.data()));
+        primary.start();
+
+        awaitAlarm(primary, "logical_slot_lost");
+        awaitSlots(primary, "wal");
     }
 
     @Test

@@ -80,6 +80,30 @@ class UpgradeTest {
 
     @Test
     @Tag("full")
+    void aLogicalSlotThatIsNotCarriedOverIsNotCreatedAgain() throws Exception {
+        UpgradeFixture fixture =
+                start(
+                        15,
+                        "{postgresql: {parameters: {wal_level: logical}}, slots: {feed: {database: postgres, plugin: pgoutput}}}",
+                        UpgradeFixture.Layout.PLAIN);
+        String slots = "SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'feed'";
+        for (Member member : fixture.cluster.members()) {
+            Eventually.await(
+                    "the slot exists", Cluster.TIMEOUT, () -> member.query(slots).equals("1"));
+        }
+        fixture.cluster.awaitHealthy();
+
+        fixture.command("--bin-dir", programs(17).toString());
+
+        Eventually.await(
+                "the slot is reported as lost",
+                Cluster.TIMEOUT,
+                () -> fixture.leader.rest().get("/patroni").body().contains("logical_slot_lost"));
+        assertThat(fixture.leader.query(slots)).isEqualTo("0");
+    }
+
+    @Test
+    @Tag("full")
     void aProgramUpgradesWithoutAWayBack() throws Exception {
         UpgradeFixture fixture = start(15, "{}", UpgradeFixture.Layout.PLAIN);
         ClusterClient client =

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the [SlotRecord] in the data directory, so that it survives a restart of the agent and the
@@ -36,6 +37,10 @@ public final class SlotRecordFile {
     private SlotRecord stored = SlotRecord.EMPTY;
     private boolean failing;
 
+    /// Whether the data was a stopped primary's since the last probe of a running server. Its slots
+    /// may not be on record, because they are new or another agent has stopped it.
+    private boolean stoppedAsPrimary;
+
     /// The start of the server for which the file was read. A clone or a rewind replaces the file.
     private @Nullable Instant readFor;
 
@@ -54,9 +59,13 @@ public final class SlotRecordFile {
     }
 
     /// Called after each probe.
-    public synchronized void update(DataDirectory data, LocalPostgres seen) {
+    ///
+    /// @param restored the permanent slots of a cluster that is being restored. Its backup may be
+    ///   older than a slot, or than this file
+    public synchronized void update(DataDirectory data, LocalPostgres seen, Set<String> restored) {
         LocalPostgres.Server server = seen.running();
         if (server == null) {
+            stoppedAsPrimary |= seen instanceof LocalPostgres.Stopped && !data.hasRecoverySignal();
             return;
         }
 
@@ -70,10 +79,20 @@ public final class SlotRecordFile {
                 failed(data, e);
             }
         }
+        record =
+                new SlotRecord(
+                        record.managed(),
+                        stoppedAsPrimary ? union(record.ofPrimary(), probed) : record.ofPrimary(),
+                        union(record.existed(), restored));
+        stoppedAsPrimary = false;
         ClusterSettings cluster = settings;
         if (cluster != null) {
             store(data, record.seen(seen, cluster));
         }
+    }
+
+    private static Set<String> union(Set<String> some, Set<String> more) {
+        return Stream.concat(some.stream(), more.stream()).collect(Collectors.toSet());
     }
 
     /// Called before the plan is carried out. The next probe writes the file, without the slots
