@@ -11,7 +11,7 @@ restapi:
 exhibitor:
   hosts: ['10.0.0.11', '10.0.0.12', '10.0.0.13']
   port: 8181
-  auth_data: {digest: '#FIXME'}   # USER:PASSWORD, the same on all members; nobody else gets access
+  auth_data: {digest: '#FIXME'}   # USER:PASSWORD, the same on all members; nobody else can write
 
 bootstrap:
   dcs:

@@ -10,7 +10,7 @@ restapi:
 
 zookeeper:
   hosts: ['10.0.0.11:2181', '10.0.0.12:2181', '10.0.0.13:2181']
-  auth_data: {digest: '#FIXME'}   # USER:PASSWORD, the same on all members; nobody else gets access
+  auth_data: {digest: '#FIXME'}   # USER:PASSWORD, the same on all members; nobody else can write
 
 bootstrap:
   dcs:
