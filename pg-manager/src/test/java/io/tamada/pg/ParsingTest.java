@@ -7,6 +7,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.bootstrap.BaseBackup;
@@ -205,6 +206,20 @@ class ParsingTest {
                         RunningParameters.same(
                                 new RunningParameters.Running(setting, unit, type), wanted))
                 .isEqualTo(same);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "vault.token, string, ?, ?",
+        "pg_stat_statements.max, integer, 100, 200",
+        "cluster_name, string, 100, 200"
+    })
+    void aPendingRestartShowsNoTextOfAnExtension(
+            String name, String type, String before, String after) {
+        assertThat(
+                        RunningParameters.change(
+                                name, new RunningParameters.Running("100", null, type), "200"))
+                .isEqualTo(new PendingRestart.Change(before, after));
     }
 
     @Test

@@ -76,14 +76,22 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
                                         ? r.getBoolean("set_by_file")
                                         : !same(running, value);
                 if (differs) {
-                    changes.put(
-                            name,
-                            new PendingRestart.Change(
-                                    readable(running), value == null ? "?" : value));
+                    changes.put(name, change(name, running, value));
                 }
             }
         }
         return new PendingRestart(changes);
+    }
+
+    /// A change is shown without a login. The text of an extension's parameter may be a key, so it
+    /// is left out.
+    ///
+    /// @param wanted null if it is not known
+    public static PendingRestart.Change change(
+            String name, Running running, @Nullable String wanted) {
+        return name.contains(".") && running.type().equals("string")
+                ? new PendingRestart.Change("?", "?")
+                : new PendingRestart.Change(readable(running), wanted == null ? "?" : wanted);
     }
 
     /// Whether a configured value is equivalent to the running one.
