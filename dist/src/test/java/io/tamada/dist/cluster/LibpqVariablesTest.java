@@ -8,10 +8,15 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
+import io.tamada.pg.Credentials;
+import io.tamada.pg.Secret;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Certificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +101,39 @@ class LibpqVariablesTest {
                     .as("%s: %s", line, result)
                     .isEqualTo(cells.getLast().equals("yes") ? 0 : 3);
         }
+
+        Map<String, String> tls =
+                Map.of(
+                        "sslmode",
+                        "verify-ca",
+                        "sslrootcert",
+                        authority.ca().toString(),
+                        "sslcrl",
+                        folder.resolve("revoked.crl").toString());
+        softly.assertThatThrownBy(() -> logInAsAgent(standby, tls))
+                .hasStackTraceContaining("is revoked");
         softly.assertAll();
+    }
+
+    private static void logInAsAgent(Member member, Map<String, String> tls) throws SQLException {
+        Sql.open(
+                        new Sql.Target(
+                                new ServerAddress(
+                                        "127.0.0.1", Integer.toString(member.postgresPort())),
+                                false,
+                                "postgres",
+                                new Credentials(
+                                        "postgres",
+                                        Secret.of(Account.SUPERUSER.password()),
+                                        null,
+                                        tls),
+                                "test",
+                                Sql.Replication.NO,
+                                false,
+                                Cluster.TIMEOUT,
+                                Cluster.TIMEOUT,
+                                ""))
+                .close();
     }
 
     private void revoke(Certificates authority, Certificates.Signed signed) throws Exception {

@@ -37,6 +37,8 @@ public final class Sql {
                     "sslcert", "sslcert",
                     "sslkey", "sslkey",
                     "sslrootcert", "sslrootcert",
+                    "sslcrl", "sslcrl",
+                    "sslcrldir", "sslcrldir",
                     "gssencmode", "gssEncMode",
                     "channel_binding", "channelBinding",
                     "sslnegotiation", "sslNegotiation");
