@@ -82,10 +82,11 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         threads = PlatformThreads.pool("peers");
         client = new HttpLine(ClientTls.context(settings, time), CONNECT_TIMEOUT);
         Credentials credentials = settings.credentials();
+        // The chain alone does not tell a member from another service of the same CA.
         login =
                 new MemberLogin(
                         credentials == null ? null : credentials.joined(),
-                        settings.verifiesPeers());
+                        settings.verification() == PeerSettings.Verification.FULL);
     }
 
     @Override

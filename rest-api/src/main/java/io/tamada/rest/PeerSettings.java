@@ -63,12 +63,6 @@ public record PeerSettings(
                 verification(ctl, certfile != null || (cafile != null && !insecure)));
     }
 
-    /// Anybody can get a certificate from a CA in the platform's trust store, for some host name.
-    boolean verifiesPeers() {
-        return verification == Verification.FULL
-                || (verification == Verification.CHAIN && cafile != null);
-    }
-
     private static Verification verification(ConfigDocument ctl, boolean byDefault) {
         Object raw = ctl.at("verify_peers");
         if (raw == null) {

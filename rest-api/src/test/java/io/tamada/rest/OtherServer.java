@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import javax.net.ServerSocketFactory;
 
 /// An HTTP server that is not Tamada's. It ignores the recipient header.
 final class OtherServer implements AutoCloseable {
@@ -19,9 +20,15 @@ final class OtherServer implements AutoCloseable {
     /// The method and path of each request, followed by ` with password` if it had one.
     final List<String> requests = new CopyOnWriteArrayList<>();
 
-    private final ServerSocket listener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+    private final ServerSocket listener;
 
-    OtherServer() throws IOException {}
+    OtherServer() throws IOException {
+        this(ServerSocketFactory.getDefault());
+    }
+
+    OtherServer(ServerSocketFactory sockets) throws IOException {
+        listener = sockets.createServerSocket(0, 5, InetAddress.getLoopbackAddress());
+    }
 
     int port() {
         return listener.getLocalPort();

@@ -4,6 +4,7 @@ import static io.tamada.rest.Statuses.PG0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
@@ -100,6 +101,32 @@ class TlsTest {
                     .isInstanceOf(PeerAnswer.Silent.class);
             assertThat(ask(misnamed, null, null, Verification.NONE))
                     .isInstanceOf(PeerAnswer.Answered.class);
+        }
+    }
+
+    @Test
+    void anotherServiceOfTheSameAuthorityGetsNoPassword() throws Exception {
+        PeerSettings settings =
+                PeerSettings.of(
+                        ConfigDocument.EMPTY,
+                        ConfigDocument.of(
+                                Map.of("auth", "u:p", "cafile", certificates.ca().toString())));
+        try (OtherServer other =
+                        new OtherServer(
+                                TlsManagers.context(
+                                                TlsManagers.keyManager(otherFile, otherFile, null),
+                                                null)
+                                        .getServerSocketFactory());
+                HttpPeerClient client = new HttpPeerClient(settings)) {
+            other.serve(404, _ -> "");
+            var _ =
+                    client.forward(
+                            new Peer(PG0, "https://127.0.0.1:" + other.port() + "/patroni"),
+                            "POST",
+                            "/reload",
+                            null,
+                            Deadline.after(time, Duration.ofSeconds(20)));
+            assertThat(other.requests).containsExactly("GET /patroni");
         }
     }
 

@@ -46,7 +46,7 @@ public final class MemberLogin {
     }
 
     /// @param credentials `user:password`; null for none
-    /// @param verifiesTls whether a TLS handshake succeeds only with a trusted server
+    /// @param verifiesTls whether a TLS handshake verifies the server's CA and its host name
     public MemberLogin(@Nullable String credentials, boolean verifiesTls) {
         this.authorization = credentials == null ? null : header(credentials);
         this.verifiesTls = verifiesTls;
