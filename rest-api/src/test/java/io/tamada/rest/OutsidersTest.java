@@ -221,6 +221,13 @@ class OutsidersTest {
         assertThat(status(OUTSIDER, "PUT", "/failsafe", candidacy)).isEqualTo(200);
     }
 
+    @ParameterizedTest
+    @CsvSource({"POST", "PUT"})
+    void aRehearsalPassesFromAnyAddressAsTheRealRequestDoes(String method) {
+        assertThat(status(OUTSIDER, method, "/failsafe", "{}")).isEqualTo(400);
+        assertThat(node.pings).isEmpty();
+    }
+
     @Test
     void aMemberThatStartedWithoutTheDcsStillConsents() {
         node.status = Statuses.replica().at(node.time).neverSeen().build();
@@ -239,6 +246,15 @@ class OutsidersTest {
     void anAllowlistReplacesTheDefault() throws IOException {
         configure(Map.of("allowlist", List.of("0.0.0.0/0")));
         assertThat(reload(OUTSIDER)).isEqualTo(202);
+    }
+
+    @Test
+    void anAllowlistOfOnlyTheMembersDoesNotOpenFailsafeRequests() throws IOException {
+        configure(Map.of("allowlist_include_members", true));
+        assertThat(ping(OUTSIDER, "pg1", API, SERVER, 30)).isEqualTo(403);
+        assertThat(ping("198.51.100.1", "pg1", API, SERVER, 30)).isEqualTo(200);
+        otherReports("{\"role\": \"primary\"}");
+        assertThat(ping(OUTSIDER, "pg1", API, SERVER, 30)).as("behind NAT").isEqualTo(200);
     }
 
     @Test

@@ -106,8 +106,12 @@ public final class Authorization {
 
     /// Whether [#refusal] leaves it to the caller to check the sender that the body names.
     public boolean dependsOnSender(Guard guard) {
-        return settings.admitsOnlyMembers()
-                && (guard == Guard.FAILSAFE || guard == Guard.GROUP_EVENT);
+        // An allowlist that consists only of members does not apply to failsafe requests.
+        return guard == Guard.FAILSAFE
+                ? accepted.isEmpty()
+                        && !settings.verifiesClients()
+                        && settings.allowlist().isEmpty()
+                : guard == Guard.GROUP_EVENT && settings.admitsOnlyMembers();
     }
 
     private @Nullable Response passwordRefusal(
