@@ -118,7 +118,7 @@ final class OpenSsl implements AutoCloseable {
                         .run(Command.of("openssl").plus(arguments).in(directory), TIMEOUT);
         if (result.exitCode() == CommandResult.NOT_STARTED) {
             throw new IOException(
-                    "openssl could not be started; install it, or put it on the PATH");
+                    "openssl could not be started; install it, put it on the PATH, or use --no-tls");
         }
         if (!result.succeeded()) {
             throw new IOException(result.problem("openssl " + arguments.getFirst()));

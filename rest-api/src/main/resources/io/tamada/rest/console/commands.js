@@ -1,6 +1,6 @@
 // The console's commands. Each asks for the same confirmation as tamadactl.
 
-import { ask, command, orNull, Refused } from "./api.js";
+import { ask, command, Refused } from "./api.js";
 import { findings } from "./config-check.js";
 import { dialog, field, input, paragraph } from "./dialogs.js";
 import { bytes } from "./format.js";
@@ -95,8 +95,12 @@ export function commands(state, done) {
     }, true),
 
     async config() {
-      const before = await orNull(ask("/config"));
-      if (before === null) return done("Could not read the configuration. Try again later.");
+      let before;
+      try {
+        before = await ask("/config");
+      } catch (problem) {
+        return done(`Could not read the configuration: ${problem.message}`);
+      }
       const text = make("textarea", { spellcheck: "false" });
       text.value = JSON.stringify(before, null, 2);
       let patch = {}, found = [];
