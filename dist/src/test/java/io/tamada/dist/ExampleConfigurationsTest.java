@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.model.ConfigDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,21 @@ class ExampleConfigurationsTest {
     @MethodSource("members")
     void itsRestApiNeedsAPassword(Path file) {
         assertThat(read(file).basicAuthentication("restapi")).isPresent();
+    }
+
+    @ParameterizedTest
+    @MethodSource("members")
+    void theUnitWaitsForItsVolumes(Path file) throws IOException {
+        ConfigDocument sample = read(file).document();
+        List<String> directories =
+                Stream.of("postgresql", "raft")
+                        .flatMap(section -> Stream.ofNullable(sample.at(section, "data_dir")))
+                        .map(String::valueOf)
+                        .toList();
+        assertThat(Files.readAllLines(FOLDER.resolveSibling("systemd/tamada.service")))
+                .filteredOn(line -> line.startsWith("RequiresMountsFor="))
+                .flatMap(line -> List.of(line.split("[= ]")))
+                .containsAll(directories);
     }
 
     /// Two members on one host must not share that file. A pod has only one, and may have no home.
