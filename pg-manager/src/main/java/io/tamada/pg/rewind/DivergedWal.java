@@ -91,7 +91,7 @@ public final class DivergedWal {
         }
         SourceHistory theirs = history(instance, source);
         ControlData control = read == null ? null : read.control();
-        if (control != null && !theirs.systemId().equals(control.systemId().value())) {
+        if (!theirs.systemId().equals(systemId(instance, control, branches.getFirst()))) {
             return null;
         }
         // The end is known only after a clean shutdown. After a crash or on a standby, only the WAL
@@ -110,6 +110,15 @@ public final class DivergedWal {
             }
         }
         return null;
+    }
+
+    private static String systemId(
+            PostgresInstance instance, @Nullable ControlData control, LostCommits.Wal wal)
+            throws IOException {
+        return control != null
+                ? control.systemId().value()
+                : WalSegment.containing(wal.timeline(), wal.known(), wal.segmentSize())
+                        .systemIdIn(instance.data.walDirectory());
     }
 
     private static SourceHistory history(PostgresInstance instance, ServerAddress source)

@@ -7,6 +7,7 @@ import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.WalRecords;
 import io.tamada.pg.storage.WalSegment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -35,13 +35,10 @@ final class LostCommits {
                     "tx:\\s*(\\d+), lsn: ([0-9A-F]+/[0-9A-F]+), prev \\S+ desc: (?:COMMIT|COMMIT_PREPARED|PREPARE)\\b"
                             + "(?:.*?(\\d{4}-\\d\\d-\\d\\d [\\d:.]+ UTC))?");
 
-    /// Matches the last position that `pg_waldump` read. It always ends with an error, because it
+    /// Matches the last position that `pg_waldump` read. It usually ends with an error, because it
     /// does not know where the WAL ends.
     private static final Pattern REACHED =
             Pattern.compile("record (?:at|after) ([0-9A-F]+/[0-9A-F]+)");
-
-    private static final Pattern NO_FILE =
-            Pattern.compile("could not find file \"([0-9A-F]{24})\"");
 
     /// The WAL of the local data.
     ///
@@ -68,7 +65,7 @@ final class LostCommits {
     }
 
     static LostCommits after(Fork fork, PostgresInstance instance, Wal wal)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         LostCommits lost = new LostCommits(instance, wal, fork);
         lost.gap = lost.read(lost::count);
         return lost;
@@ -86,14 +83,14 @@ final class LostCommits {
                 && (gap == null || (!wal.known().isAfter(fork.at()) && segments().isEmpty()));
     }
 
-    /// Returns a name that is the same whenever the same commits are found.
+    /// Returns a name that is the same whenever the same commits are found, or only the later ones.
     String name() {
         return String.format(
                 Locale.ROOT,
                 "timeline-%s-%s-%08x",
                 fork.timeline(),
                 fork.at().toString().replace('/', '-'),
-                (count + " " + last).hashCode());
+                String.valueOf(last).hashCode());
     }
 
     String sentence() {
@@ -146,34 +143,41 @@ final class LostCommits {
     /// Returns the segments that hold them, and the history files.
     List<Path> files() throws IOException {
         Path directory = instance.data.walDirectory();
-        List<Path> files = segments();
+        List<Path> files = new ArrayList<>();
+        segments().forEach(segment -> files.add(directory.resolve(segment.name())));
         DataDirectory.names(directory, name -> name.endsWith(".history"))
                 .forEach(name -> files.add(directory.resolve(name)));
         return files;
     }
 
-    private List<Path> segments() throws IOException {
+    private List<WalSegment> segments() throws IOException {
         // The last record may continue in the next segment.
         Lsn end = gap == null && last != null ? last.at().plus(wal.segmentSize()) : null;
-        List<Path> files = new ArrayList<>();
-        for (Path file : instance.data.segments().toList()) {
+        return written().stream()
+                .filter(segment -> end == null || !segment.start().isAfter(end))
+                .toList();
+    }
+
+    /// Returns the segments with WAL after the divergence point, in the order of their names.
+    private List<WalSegment> written() throws IOException {
+        List<WalSegment> found = new ArrayList<>();
+        for (Path file : instance.data.segments().sorted().toList()) {
             WalSegment segment =
                     WalSegment.parse(String.valueOf(file.getFileName()), wal.segmentSize());
             if (segment != null
                     && !segment.timeline().isBefore(fork.timeline())
                     && segment.end().isAfter(fork.at())
-                    && (end == null || !segment.start().isAfter(end))
                     && segment.isBegunIn(instance.data.walDirectory())) {
-                files.add(file);
+                found.add(segment);
             }
         }
-        return files;
+        return found;
     }
 
     /// The server may have been on several timelines after the divergence point.
     ///
     /// @return why some WAL could not be read; null if all was
-    private @Nullable String read(Consumer<Commit> sink) throws InterruptedException {
+    private @Nullable String read(Consumer<Commit> sink) throws IOException, InterruptedException {
         Lsn from = fork.at();
         String problem = null;
         TimelineHistory history =
@@ -193,17 +197,31 @@ final class LostCommits {
     /// @param end null for the end of the WAL
     private @Nullable String read(
             Timeline timeline, Lsn from, @Nullable Lsn end, Consumer<Commit> sink)
-            throws InterruptedException {
-        String program = instance.version().atLeast(100_000) ? "pg_waldump" : "pg_xlogdump";
+            throws IOException, InterruptedException {
+        Lsn needed = Objects.requireNonNullElse(end, wal.known());
+        WalSegment first =
+                written().stream()
+                        .filter(segment ->
+                                segment.timeline().equals(timeline) && segment.end().isAfter(from))
+                        .filter(segment -> end == null || segment.start().isBefore(end))
+                        .findFirst()
+                        .orElse(null);
+        if (first == null) {
+            return from.isBefore(needed) ? missing(timeline, from) : null;
+        }
+        WalSegment last = first.lastIn(instance.data.walDirectory(), end);
         Command command =
-                Command.of(
-                                instance.binaries.path(program),
-                                "--timeline=" + timeline.value(),
-                                "--path=" + instance.data.walDirectory(),
-                                "--start=" + from,
-                                "--rmgr=Transaction")
-                        .plus(end == null ? List.of() : List.of("--end=" + end))
-                        .with(Map.of("LANG", "C", "LC_ALL", "C", "TZ", "UTC"))
+                new WalRecords(instance.data, instance.binaries, instance.runner)
+                        .reader(
+                                first,
+                                last,
+                                Lsn.max(from, first.start()),
+                                "--rmgr=Transaction",
+                                "--end="
+                                        + (end == null || end.isAfter(last.end())
+                                                ? last.end()
+                                                : end))
+                        .with("TZ", "UTC")
                         .onOutputLine(line -> {
                             Matcher m = COMMIT.matcher(line);
                             if (m.find()) {
@@ -212,20 +230,20 @@ final class LostCommits {
                             }
                         });
         CommandResult result = instance.runner.run(command, READING_MAX);
-        return !result.succeeded()
-                        && reached(result).isBefore(Objects.requireNonNullElse(end, wal.known()))
-                ? result.problem(program)
-                : null;
+        if (first.start().isAfter(from)) {
+            return missing(timeline, from);
+        }
+        if (result.succeeded()) {
+            return last.end().isBefore(needed) ? missing(timeline, last.end()) : null;
+        }
+        Matcher reached = REACHED.matcher(result.err());
+        return reached.find() && !Lsn.parse(reached.group(1)).isBefore(needed)
+                ? null
+                : result.problem("pg_waldump");
     }
 
-    private Lsn reached(CommandResult result) {
-        Matcher record = REACHED.matcher(result.err());
-        if (record.find()) {
-            return Lsn.parse(record.group(1));
-        }
-        Matcher file = NO_FILE.matcher(result.err());
-        WalSegment missing =
-                file.find() ? WalSegment.parse(file.group(1), wal.segmentSize()) : null;
-        return missing == null ? Lsn.ZERO : missing.start();
+    private String missing(Timeline timeline, Lsn position) {
+        return "could not find the segment "
+                + WalSegment.name(timeline, position, wal.segmentSize());
     }
 }

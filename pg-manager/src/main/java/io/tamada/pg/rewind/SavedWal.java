@@ -118,9 +118,16 @@ final class SavedWal {
             DataDirectory.each(
                     work, file -> Files.setPosixFilePermissions(file, DurableFiles.OWNER_ONLY));
             DurableFiles.syncTree(work);
-            // This is what an operator has left of an earlier copy of the same commits.
-            DataRemoval.deleteTree(directory);
-            DurableFiles.move(work, directory);
+            if (!Files.exists(directory)) {
+                DurableFiles.move(work, directory);
+                return;
+            }
+            // An earlier copy may have segments that the server has removed since.
+            for (Path file : DataDirectory.entries(work)) {
+                if (!Files.exists(copy(file, directory))) {
+                    DurableFiles.move(file, copy(file, directory));
+                }
+            }
         } finally {
             DataRemoval.deleteTree(work);
         }

@@ -9,6 +9,7 @@ import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.settings.Binaries;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -110,20 +111,35 @@ public final class WalRecords {
 
     private CommandResult dump(Timeline timeline, Lsn start, int records, Duration atMost)
             throws InterruptedException {
+        long size = data.segmentSize();
+        if (Long.bitCount(size) != 1) {
+            return new CommandResult(1, "", "there is no complete WAL segment");
+        }
+        WalSegment first = WalSegment.containing(timeline, start, size);
+        Command command =
+                reader(
+                        first,
+                        first.lastIn(data.walDirectory(), null),
+                        start,
+                        "-n",
+                        Integer.toString(records));
+        return runner.run(command, atMost);
+    }
+
+    /// Returns the command that prints the records of these segments from a position on. Unless it
+    /// is given their names, `pg_waldump` takes the segment size from any file in the directory,
+    /// and fails if that is a preallocated one.
+    public Command reader(WalSegment first, WalSegment last, Lsn start, String... options) {
         String program = data.version().atLeast(100_000) ? "pg_waldump" : "pg_xlogdump";
-        return runner.run(
-                Command.of(
-                                binaries.path(program),
-                                "-t",
-                                timeline.toString(),
-                                "-p",
-                                data.walDirectory().toString(),
-                                "-n",
-                                Integer.toString(records),
-                                "-s",
-                                start.toString())
-                        .with(ENGLISH),
-                atMost);
+        return Command.of(
+                        binaries.path(program),
+                        "-p",
+                        data.walDirectory().toString(),
+                        "-s",
+                        start.toString())
+                .plus(List.of(options))
+                .plus(List.of(first.name(), last.name()))
+                .with(ENGLISH);
     }
 
     public static @Nullable WalRecord parse(String line) {

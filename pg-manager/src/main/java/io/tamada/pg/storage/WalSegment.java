@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -23,6 +24,13 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
 
     /// The offset of `xlp_pageaddr` in a page header.
     private static final int PAGE_ADDRESS = 8;
+
+    /// The offset of `xlp_sysid` in the header of the first page.
+    private static final int SYSTEM_ID = 24;
+
+    public static WalSegment containing(Timeline timeline, Lsn position, long size) {
+        return new WalSegment(timeline, Lsn.of(position.value() / size * size), size);
+    }
 
     /// @return null when the name is not that of a segment
     public static @Nullable WalSegment parse(String name, long size) {
@@ -42,6 +50,23 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
         return new WalSegment(timeline, end(), size);
     }
 
+    /// Returns the last segment up to which a directory has a file for each one after this.
+    ///
+    /// @param limit the position before which it starts; null for none
+    public WalSegment lastIn(Path directory, @Nullable Lsn limit) {
+        WalSegment last = this;
+        while ((limit == null || last.end().isBefore(limit))
+                && Files.exists(directory.resolve(last.next().name()))) {
+            last = last.next();
+        }
+        return last;
+    }
+
+    /// Returns the system identifier in a directory's file of this segment.
+    public String systemIdIn(Path directory) throws IOException {
+        return Long.toUnsignedString(read(directory, SYSTEM_ID));
+    }
+
     /// Whether a directory has this segment with WAL of its own.
     public boolean isBegunIn(Path directory) throws IOException {
         try {
@@ -54,11 +79,20 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
     /// Whether the page at this offset is written in a directory's file of this segment. A recycled
     /// file already has its future name, but still its old page addresses.
     public boolean hasPageIn(Path directory, long offset) throws IOException {
-        try (FileChannel in = FileChannel.open(directory.resolve(name(timeline, start, size)))) {
-            ByteBuffer address = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
-            return in.read(address, offset + PAGE_ADDRESS) == Long.BYTES
-                    && address.getLong(0) == start.value() + offset;
+        return read(directory, offset + PAGE_ADDRESS) == start.value() + offset;
+    }
+
+    /// Returns -1 beyond the end of the file.
+    private long read(Path directory, long offset) throws IOException {
+        try (FileChannel in = FileChannel.open(directory.resolve(name()))) {
+            ByteBuffer value = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
+            return in.read(value, offset) == Long.BYTES ? value.getLong(0) : -1;
         }
+    }
+
+    /// Returns its file name.
+    public String name() {
+        return name(timeline, start, size);
     }
 
     /// Returns the file name of the segment that contains a position.

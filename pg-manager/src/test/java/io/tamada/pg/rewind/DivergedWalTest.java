@@ -16,10 +16,14 @@ import io.tamada.ha.time.SystemTime;
 import io.tamada.pg.Leases;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.process.Background;
+import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.DataRemoval;
+import io.tamada.pg.storage.WalRecords;
+import io.tamada.pg.storage.WalSegment;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -253,6 +257,72 @@ class DivergedWalTest {
         one.succeed(rewind());
         assertThat(saved()).isEmpty();
         assertThat(alarms()).isEmpty();
+    }
+
+    /// PostgreSQL creates segments ahead of time, and fills them with zeros.
+    @Test
+    void preallocatedSegmentsHideNeitherACommitNorItsAbsence() throws Exception {
+        failOver();
+        long size = one.site().data.segmentSize();
+        for (int number = 100; number < 200; number++) {
+            String name = WalSegment.name(Timeline.FIRST, Lsn.of(number * size), size);
+            try (var file = new RandomAccessFile(wal().resolve(name).toFile(), "rw")) {
+                file.setLength(size);
+            }
+        }
+        assertThat(save(ClusterStatus.UNKNOWN)).startsWith("no transaction was committed");
+        assertThat(saved()).isEmpty();
+
+        PostgresInstance site = one.site();
+        Lsn checkpoint =
+                Objects.requireNonNull(site.control.read(TestServer.PATIENCE)).checkpoint();
+        assertThat(
+                        new WalRecords(site.data, site.binaries, site.runner)
+                                .mayContinue(Timeline.FIRST, checkpoint, size, TestServer.PATIENCE))
+                .isTrue();
+    }
+
+    /// A diverged standby removes old segments, and fetches history files.
+    @Test
+    void aLaterAttemptKeepsTheSegmentsThatOnlyTheFirstCopyHas() throws IOException {
+        one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
+        Path removed = wal().resolve(one.sql("SELECT pg_walfile_name(pg_switch_wal())"));
+        one.sql("CREATE TABLE public.later ()");
+        failOver();
+        assertThat(save(ClusterStatus.UNKNOWN)).startsWith("2 committed transactions");
+
+        Files.delete(removed);
+        Files.copy(
+                two.site().data.walDirectory().resolve("00000002.history"),
+                wal().resolve("00000002.history"));
+        assertThat(save(ClusterStatus.UNKNOWN)).startsWith("at least 1 committed transactions");
+        assertThat(Files.readAllLines(assertRowIsSaved(".lost").resolve("transactions.txt")))
+                .hasSize(3);
+    }
+
+    @Test
+    void dataOfAnotherClusterHasLostNothingAlthoughItsControlFileIsDamaged() throws IOException {
+        failOver();
+        // The servers of a test otherwise share the result of one initdb.
+        Map<String, ?> ownIdentifier =
+                Map.of(
+                        "bin_dir", Objects.requireNonNull(one.section.get("bin_dir")),
+                        "bin_name", Map.of("initdb", "initdb"));
+        try (TestServer other = new TestServer("other", folder, ownIdentifier)) {
+            other.bootstrap();
+            other.sql("CREATE TABLE public.own ()");
+            for (int i = 0; i < 5; i++) {
+                other.sql("SELECT pg_switch_wal(), txid_current()");
+            }
+            other.succeed(STOP);
+            Files.write(other.data().resolve("global/pg_control"), new byte[10]);
+            other.succeed(reinit());
+        }
+        assertThat(folder.resolve("other.diverged")).doesNotExist();
+    }
+
+    private Path wal() {
+        return one.site().data.walDirectory();
     }
 
     @Test
