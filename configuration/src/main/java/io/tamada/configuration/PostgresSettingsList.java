@@ -242,7 +242,7 @@ final class PostgresSettingsList {
                                 both(
                                         "postgresql.keep_diverged_wal",
                                         TEXT,
-                                        "Directory in which diverged WAL is saved after a failover, with a list of its transactions, before it is discarded."),
+                                        "Directory in which the WAL of lost commits is saved before a rewind or a clone discards them. Default: `DATA_DIR.diverged`."),
                                 both(PostgresKeys.PG_CTL_TIMEOUT),
                                 both(
                                         "postgresql.pre_promote",

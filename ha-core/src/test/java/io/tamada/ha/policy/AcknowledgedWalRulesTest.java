@@ -9,8 +9,10 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.election.DcsMemory;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -141,6 +143,13 @@ class AcknowledgedWalRulesTest {
                                 acknowledged(race(1200), 1000).sync("b", "c", 0).failoverTo("a")))
                 .as("chosen although not synchronous")
                 .isEmpty();
+
+        Given restored = acknowledged(race(1200), 1000).sync("b", "a", 0).failoverTo("a");
+        restored.remember(m -> {
+            m.dcs = new DcsMemory(Lsn.of(5000), SyncState.EMPTY, 1, null);
+            m.lastHealthy = given().optime(5000).view;
+        });
+        assertThat(losslessEndsAfter(restored)).as("the DCS has gone back").isEmpty();
 
         Given heir = acknowledged(race(1200), 1000);
         var earlier = new ClusterStatus.Reservation(Timeline.of(2), Given.C);

@@ -51,6 +51,7 @@ public final class LosslessEnds {
         return Candidates.syncActive(d, view)
                 && view.status().acknowledged() != null
                 && !CopiedData.isBehind(d.seen)
+                && !OutdatedDcs.isOutdated(d, view)
                 && (confirmedAll || (!chosen && Candidates.quorumActive(d, view)));
     }
 
