@@ -361,6 +361,18 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void aStandbyThatIsWithheldFromReadsIsChosenOnlyByName() {
+        String tagged =
+                "{\"conn_url\":\"postgres://127.0.0.1:15431/postgres\",\"state\":\"running\",\"role\":\"replica\","
+                        + "\"software\":\"tamada\",\"tags\":{\"noloadbalance\":true}%s}";
+        bench.key("members/pg1", tagged.formatted(""));
+        assertThat(bench.run("dsn -r replica").err()).contains("Can not find a suitable member");
+        assertThat(bench.run("dsn -m pg1").out()).contains("15431");
+        bench.key("members/pg1", tagged.formatted(",\"replication_state\":\"streaming\""));
+        assertThat(bench.run("dsn -r replica").out()).contains("15431");
+    }
+
+    @Test
     void removeNeedsThreeAnswers() {
         assertThat(bench.run("remove batman", "robin").err())
                 .isEqualTo("Error: Cluster names specified do not match\n");

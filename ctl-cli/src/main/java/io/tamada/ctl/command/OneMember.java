@@ -21,7 +21,8 @@ final class OneMember {
                 boolean wanted =
                         name != null
                                 ? m.name().value().equals(name)
-                                : (role == null ? RoleFilter.LEADER : role).includes(view, m);
+                                : (role == null ? RoleFilter.LEADER : role).includes(view, m)
+                                        && (view.isLeader(m) || !m.isWithheld());
                 if (wanted) {
                     return m;
                 }

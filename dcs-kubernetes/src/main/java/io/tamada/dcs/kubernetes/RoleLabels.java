@@ -69,7 +69,8 @@ record RoleLabels(
         if (leads && isLeading(role)) {
             return MemberRole.PRIMARY.text();
         }
-        return member.isRunning() && !isLeading(role) ? role.text() : null;
+        // A pod without a readiness probe gets connections for its label alone.
+        return member.isRunning() && !isLeading(role) && !member.isWithheld() ? role.text() : null;
     }
 
     /// True for a role that serves the leader's clients.

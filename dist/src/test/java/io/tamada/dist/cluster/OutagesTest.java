@@ -337,9 +337,11 @@ class OutagesTest {
         assertThat(cluster.ctl("list")).contains("receives no WAL");
         assertThat(standby.rest().get("/metrics").body())
                 .containsPattern("tamada_standby_without_wal\\{[^}]*} 1");
-        assertThat(standby.rest().status("/replica")).isEqualTo(200);
+        primary.query("CREATE TABLE unseen ()");
+        Eventually.await("no reads", () -> standby.rest().status("/replica") == 503);
         primary.query("ALTER ROLE " + Account.REPLICATION.user() + " LOGIN");
         awaitNoAlarm(standby);
+        Eventually.await("reads", () -> standby.rest().status("/replica") == 200);
         Verdicts.awaitRecovery(cluster);
     }
 

@@ -160,6 +160,17 @@ public record MemberStatus(
         return Boolean.TRUE.equals(extra.at(MISSING_WAL));
     }
 
+    /// Whether this is a standby that must get no reads, because it does not follow the leader. The
+    /// tag alone may be the user's, on a standby whose data is right.
+    public boolean isWithheld() {
+        return tags.noLoadBalance()
+                && software() != null
+                && role.equals(MemberRole.REPLICA.text())
+                && !"streaming".equals(replicationState)
+                && (!tags.noStream()
+                        || alarms().stream().anyMatch(a -> a.is(AlarmCode.DATA_DIVERGED)));
+    }
+
     /// Returns the name and version of the member's agent; null for Patroni.
     public @Nullable String software() {
         return extra.at(SOFTWARE) instanceof String text ? text : null;

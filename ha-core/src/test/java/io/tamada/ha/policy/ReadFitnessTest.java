@@ -6,13 +6,20 @@ import static io.tamada.ha.policy.Given.streaming;
 import static io.tamada.ha.policy.Given.upstreamOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.WalSender;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.standby.ReadFitness;
 import io.tamada.ha.port.Divergence;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// A standby is offered for reads only if it can follow the leader.
@@ -94,6 +101,48 @@ class ReadFitnessTest {
         assertThat(serves(a)).isTrue();
         assertThat(serves(disconnected(a))).isTrue();
         assertThat(serves(a.later(Duration.ofMinutes(10)))).isFalse();
+    }
+
+    /// Restarts the primary as a standby, from which these applications stream.
+    private static Given demoted(Given primary, String... followers) {
+        primary.storeSilent().turn();
+        List<WalSender> senders =
+                Stream.of(followers).map(name -> Given.sender(name, "async", 1000)).toList();
+        Lsn end = Lsn.of(1000);
+        return primary.idle()
+                .noLease()
+                .postgres(
+                        new LocalPostgres.Standby(
+                                Given.server(1, senders, Map.of()),
+                                Lsn.ZERO,
+                                end,
+                                null,
+                                false,
+                                null,
+                                Upstream.none(),
+                                null));
+    }
+
+    private static Given leading() {
+        Given a = given().iLead().primary();
+        a.turn();
+        return a;
+    }
+
+    @Test
+    void a_former_primary_without_the_dcs_serves_reads_only_if_no_failover_can_have_happened() {
+        assertThat(serves(demoted(leading()))).isFalse();
+        assertThat(serves(demoted(leading(), "pg_receivewal"))).isFalse();
+        assertThat(serves(demoted(leading(), "c"))).isTrue();
+
+        Given alone = leading().without("b").without("c");
+        alone.turn();
+        assertThat(serves(demoted(alone))).isTrue();
+
+        Given rebooted =
+                given().down(ControlData.State.IN_PRODUCTION).remember(m -> m.lastHealthy = null);
+        assertThat(serves(demoted(rebooted))).isFalse();
+        assertThat(serves(rebooted.tag("nofailover", true).storeReturns())).isTrue();
     }
 
     @Test

@@ -133,7 +133,10 @@ final class HealthCodes {
             return false;
         }
         String wanted = query.get("replication_state");
+        // Without a stream or the DCS, the position may belong to a history that was abandoned.
+        boolean comparable = standby.isStreaming() || status.isViewFreshAt(now);
         return (wanted == null || wanted.equals(standby.replicationState()))
+                && (comparable || !query.containsKey("min_lsn"))
                 && hasReplayed(query.get("min_lsn"), standby)
                 && !isLagging(query, standby, status, now);
     }

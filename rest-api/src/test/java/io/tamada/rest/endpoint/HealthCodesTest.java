@@ -203,6 +203,23 @@ class HealthCodesTest {
     }
 
     @Test
+    void aPositionCountsOnlyWithAStreamOrTheDcs() {
+        LocalPostgres detached = standby(5, 5, null, null);
+        assertThat(
+                        Stream.of(
+                                        replica().staleView(),
+                                        replica().postgres(detached),
+                                        replica().postgres(detached).staleView())
+                                .map(member ->
+                                        HealthCodes.code(
+                                                HealthCheck.REPLICA,
+                                                Map.of("min_lsn", "1"),
+                                                member.build(),
+                                                NOW)))
+                .containsExactly(HealthCodes.YES, HealthCodes.YES, HealthCodes.NO);
+    }
+
+    @Test
     void tagsDontMatterForThePrimary() {
         assertThat(
                         HealthCodes.code(

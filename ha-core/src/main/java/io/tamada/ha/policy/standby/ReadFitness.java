@@ -3,20 +3,26 @@ package io.tamada.ha.policy.standby;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.WalHistory;
+import io.tamada.ha.model.WalSender;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.election.Origins;
+import io.tamada.ha.policy.election.OutdatedDcs;
 import io.tamada.ha.policy.recovery.RewindState;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Decides whether a standby may be offered for reads. A server that answers queries need not
 /// follow the leader: it may show rows that the cluster has lost, and its WAL position may belong
 /// to another history.
 ///
-/// Every reason rests on something that was seen of a leader. The absence of a leader or of the DCS
-/// neither gives a reason nor ends one.
+/// The absence of a leader or of the DCS ends no reason. It gives one only to a former primary,
+/// which is the member that a failover leaves behind.
 public final class ReadFitness {
 
     /// What is known about whether the running standby gets the leader's WAL.
@@ -25,7 +31,9 @@ public final class ReadFitness {
         UNPROVEN,
         PROVEN,
         /// It was found unable to get the WAL that it lacks, and has received none since.
-        CUT_OFF
+        CUT_OFF,
+        /// Its WAL ends with what it wrote as a primary, and it has not read the DCS as a standby.
+        OWN
     }
 
     private ReadFitness() {}
@@ -40,9 +48,29 @@ public final class ReadFitness {
         return memory.rewind().divergence() != null
                 || Origins.isUnauthorized(seen)
                 || supply == Supply.CUT_OFF
+                || (supply == Supply.OWN && mayBeDeposed(seen, view, standby))
                 || (supply == Supply.UNPROVEN && lacksWalOfLeader(seen, standby))
                 || (view != null && isForeign(view, standby))
                 || (view != null && mayHaveDiverged(seen, memory.rewind(), view, standby));
+    }
+
+    /// In an outage of the whole DCS, the other members stream from the former primary again.
+    ///
+    /// @param last null if this agent has never read the DCS
+    private static boolean mayBeDeposed(
+            Observation seen, @Nullable ClusterView last, LocalPostgres.Standby standby) {
+        Stream<WalSender> followers =
+                standby.server().senders().stream().filter(WalSender::isStreaming);
+        if (last == null) {
+            return followers.findAny().isEmpty();
+        }
+        List<String> others =
+                last.members().keySet().stream()
+                        .filter(name -> !name.equals(seen.me().name()))
+                        .map(MemberName::value)
+                        .toList();
+        return !others.isEmpty()
+                && followers.map(WalSender::applicationName).noneMatch(others::contains);
     }
 
     private static boolean isForeign(ClusterView view, LocalPostgres.Standby standby) {
@@ -94,10 +122,18 @@ public final class ReadFitness {
 
     /// Returns the state for the cycle that begins with this observation.
     static Supply next(Observation seen, StandbyState before) {
+        if (seen.postgres() instanceof LocalPostgres.Primary
+                || OutdatedDcs.isPrimaryData(seen.postgres())) {
+            return Supply.OWN;
+        }
+        boolean own = before.supply() == Supply.OWN;
         if (!(seen.postgres() instanceof LocalPostgres.Standby standby)) {
-            return seen.postgres() instanceof LocalPostgres.Unresponsive
+            return own || seen.postgres() instanceof LocalPostgres.Unresponsive
                     ? before.supply()
                     : Supply.UNPROVEN;
+        }
+        if (own && !standby.isStreaming()) {
+            return seen.view() == null ? Supply.OWN : Supply.UNPROVEN;
         }
         boolean moved = before.wal() != null && standby.position().isAfter(before.wal().position());
         boolean starved =
