@@ -273,9 +273,12 @@ public abstract class DcsFaultsContract {
                 .isInstanceOf(WriteResult.Unknown.class);
         Duration patience = Duration.ofSeconds(40);
         assertThat(leader.renews(within(patience))).isTrue();
-        assertThat(leader.reads(within(patience))).isTrue();
         proxy.slow(Duration.ZERO);
         Eventually.await("the lease is renewed", () -> leader.renews(soon()));
+
+        // A first read can take several round trips, which the lease need not outlast.
+        proxy.slow(Duration.ofSeconds(3));
+        assertThat(leader.reads(within(patience))).isTrue();
     }
 
     @Test
