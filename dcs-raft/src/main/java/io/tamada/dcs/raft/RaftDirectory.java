@@ -81,7 +81,10 @@ final class RaftDirectory implements AutoCloseable {
     /// that was copied or restored may have a wider mode.
     private static void closeToOthers(Path directory) {
         try {
-            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+            var permissions = Files.getPosixFilePermissions(directory);
+            if (permissions.retainAll(PosixFilePermissions.fromString("rwx------"))) {
+                Files.setPosixFilePermissions(directory, permissions);
+            }
         } catch (IOException _) {
             // It belongs to another user, or its file system has no permissions.
         }
