@@ -220,7 +220,7 @@ public final class Cloning {
             var _ = diverged.save(instance, address, false);
             return null;
         } catch (IOException e) {
-            return "not replacing the data: " + Errors.text(e);
+            return Errors.text(e) + BaseBackup.UNCHANGED;
         }
     }
 
