@@ -145,6 +145,7 @@ class ExistingServerTest {
         assertThat(Files.getPosixFilePermissions(member.configuration()))
                 .as("the group postgres can read the file")
                 .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+        member.edit("etcd3: {username: null, password: null}");
         member.edit(wanted);
     }
 
