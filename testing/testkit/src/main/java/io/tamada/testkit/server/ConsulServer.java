@@ -90,7 +90,7 @@ public final class ConsulServer extends ServerProcess {
     }
 
     @Override
-    List<String> command() throws IOException {
+    protected List<String> command() throws IOException {
         Files.writeString(
                 folder().resolve("consul.hcl"),
                 """
@@ -131,7 +131,7 @@ public final class ConsulServer extends ServerProcess {
     }
 
     @Override
-    boolean serves() throws IOException {
+    protected boolean serves() throws IOException {
         return get("/v1/status/leader").contains("\"127.0.0.1:");
     }
 

@@ -90,7 +90,7 @@ public final class EtcdServer extends ServerProcess {
     }
 
     @Override
-    List<String> command() throws IOException {
+    protected List<String> command() throws IOException {
         String etcd = (executable == null ? program("etcd", "etcd") : executable).toString();
         List<String> command =
                 new ArrayList<>(
@@ -128,7 +128,7 @@ public final class EtcdServer extends ServerProcess {
     }
 
     @Override
-    boolean serves() throws IOException {
+    protected boolean serves() throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), clientPort)) {
             return socket.isConnected();
         }

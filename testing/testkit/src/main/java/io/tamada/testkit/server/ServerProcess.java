@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
 /// A real server in its own process. It can be frozen, killed and restarted with its data, and is
-/// stopped when this JVM exits.
+/// stopped when this JVM exits. A subclass gives the command, the port and a readiness check.
 public abstract class ServerProcess implements AutoCloseable {
 
     private static final int CONNECT_MILLIS = 1000;
@@ -32,8 +32,10 @@ public abstract class ServerProcess implements AutoCloseable {
     private final Path folder;
     private @Nullable Process process;
 
+    /// Creates the directory, and does not start the server.
+    ///
     /// @param folder the directory for its log and data
-    ServerProcess(Path folder) throws IOException {
+    protected ServerProcess(Path folder) throws IOException {
         this.folder = Files.createDirectories(folder);
     }
 
@@ -43,10 +45,12 @@ public abstract class ServerProcess implements AutoCloseable {
     /// Whether this server is the leader of its cluster.
     public abstract boolean leads();
 
-    abstract List<String> command() throws IOException;
+    /// Returns the command and its arguments, for each start. The server must stay in the
+    /// foreground, and be the process itself: only that process is frozen and killed.
+    protected abstract List<String> command() throws IOException;
 
-    /// Whether the server responds to clients.
-    abstract boolean serves() throws IOException;
+    /// Whether the server responds to clients. An exception means that it does not yet.
+    protected abstract boolean serves() throws IOException;
 
     /// Starts or restarts the server, without waiting for it.
     public ServerProcess start() {
@@ -76,7 +80,8 @@ public abstract class ServerProcess implements AutoCloseable {
         return this;
     }
 
-    final Path folder() {
+    /// Returns the directory for the server's log and data.
+    protected final Path folder() {
         return folder;
     }
 
@@ -123,7 +128,7 @@ public abstract class ServerProcess implements AutoCloseable {
     }
 
     /// Sends a line, and returns everything received until the server closes the connection.
-    final String ask(String line) throws IOException {
+    protected final String ask(String line) throws IOException {
         try (Socket socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port()),

@@ -83,7 +83,7 @@ public final class ZooKeeperServer extends ServerProcess {
     }
 
     @Override
-    List<String> command() {
+    protected List<String> command() {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(
@@ -114,7 +114,7 @@ public final class ZooKeeperServer extends ServerProcess {
     }
 
     @Override
-    boolean serves() throws IOException {
+    protected boolean serves() throws IOException {
         return ask("srvr").contains("\nMode: ");
     }
 
