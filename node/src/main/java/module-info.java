@@ -2,9 +2,9 @@
 // The agent module is built later, so the compiler cannot resolve it yet.
 @SuppressWarnings("module")
 module io.tamada.node {
-    requires transitive io.tamada.configuration;
     requires transitive io.tamada.ha;
     requires io.tamada.citus;
+    requires io.tamada.configuration;
     requires io.tamada.dcs;
     requires io.tamada.pg;
     requires io.tamada.rest;
@@ -13,6 +13,8 @@ module io.tamada.node {
 
     exports io.tamada.node;
     exports io.tamada.node.generate to
+            io.tamada.agent;
+    exports io.tamada.node.internal to
             io.tamada.agent;
     exports io.tamada.node.log to
             io.tamada.agent;

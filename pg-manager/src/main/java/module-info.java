@@ -13,6 +13,10 @@ module io.tamada.pg {
 
     exports io.tamada.pg;
     exports io.tamada.pg.guard;
+    exports io.tamada.pg.guard.internal to
+            io.tamada.node;
+    exports io.tamada.pg.internal to
+            io.tamada.node;
     exports io.tamada.pg.hba to
             io.tamada.node;
     exports io.tamada.pg.login to

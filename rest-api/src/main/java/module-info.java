@@ -1,6 +1,6 @@
 /// A member's REST API (health checks, control, status and metrics) and the HTTP client for
 /// requests between members.
-// The simulator is built later, so the compiler does not know it yet.
+// The other modules are built later, so the compiler does not know them yet.
 @SuppressWarnings("module")
 module io.tamada.rest {
     requires io.tamada.dcs;
@@ -9,6 +9,9 @@ module io.tamada.rest {
     requires static org.jspecify;
 
     exports io.tamada.rest;
+    exports io.tamada.rest.internal to
+            io.tamada.agent,
+            io.tamada.node;
     // The simulator judges a cluster by the documents that its members would serve.
     exports io.tamada.rest.format to
             io.tamada.simulator;

@@ -12,6 +12,11 @@ module io.tamada.testkit {
     requires jdk.management;
 
     exports io.tamada.testkit;
+    exports io.tamada.testkit.internal to
+            io.tamada.citus,
+            io.tamada.pg,
+            io.tamada.rest,
+            io.tamada.testkit.cluster;
     exports io.tamada.testkit.postgres to
             io.tamada.pg,
             io.tamada.simulator;

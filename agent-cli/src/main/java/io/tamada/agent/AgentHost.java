@@ -3,7 +3,7 @@ package io.tamada.agent;
 import io.tamada.agent.log.AgentLog;
 import io.tamada.agent.log.LogSettings;
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.node.NodeHost;
+import io.tamada.node.internal.NodeHost;
 import io.tamada.node.log.Redactor;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -2,7 +2,7 @@ package io.tamada.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,9 +2,9 @@ package io.tamada.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.FreePorts;
-import io.tamada.testkit.server.PlainServer;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.FreePorts;
+import io.tamada.testkit.internal.PlainServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.tamada.citus;
 
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

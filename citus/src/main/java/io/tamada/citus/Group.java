@@ -4,7 +4,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.DynamicKeys;
 import io.tamada.ha.settings.Key;
 import java.util.HashSet;

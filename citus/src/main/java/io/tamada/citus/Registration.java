@@ -1,6 +1,6 @@
 package io.tamada.citus;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.FakePostgres;
 import io.tamada.testkit.FakeReplication;
-import io.tamada.testkit.Waiter;
+import io.tamada.testkit.internal.Waiter;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.tamada.client;
 
-import io.tamada.ha.model.Sites;
+import io.tamada.ha.model.internal.Sites;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;

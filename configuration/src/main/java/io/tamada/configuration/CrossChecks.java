@@ -6,7 +6,7 @@ import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

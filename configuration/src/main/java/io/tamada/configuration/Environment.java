@@ -2,7 +2,7 @@ package io.tamada.configuration;
 
 import io.tamada.configuration.PlacedDocument.Spot;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package io.tamada.configuration;
 import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.Setting.Layer;
 import io.tamada.configuration.Setting.Need;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.AgentKeys;
 import java.util.List;
 import java.util.Map;

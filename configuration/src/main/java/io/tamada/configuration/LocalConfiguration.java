@@ -7,7 +7,7 @@ import io.tamada.ha.limits.ReplicationChoice;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Tags;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.DynamicKeys;
 import java.util.HashMap;

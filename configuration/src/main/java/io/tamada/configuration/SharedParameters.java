@@ -7,7 +7,7 @@ import static io.tamada.configuration.Setting.dynamic;
 
 import io.tamada.configuration.Setting.Effect;
 import io.tamada.configuration.ValueType.Amount.Unit;
-import io.tamada.ha.model.SharedParameter;
+import io.tamada.ha.model.internal.SharedParameter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

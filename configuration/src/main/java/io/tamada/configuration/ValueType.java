@@ -1,6 +1,6 @@
 package io.tamada.configuration;
 
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.tamada.configuration;
 
 import io.tamada.configuration.PlacedDocument.Spot;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -3,7 +3,7 @@ package io.tamada.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.testkit.ShelfProvider;
+import io.tamada.testkit.internal.ShelfProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

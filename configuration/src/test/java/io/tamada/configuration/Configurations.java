@@ -1,7 +1,7 @@
 package io.tamada.configuration;
 
 import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.testkit.ShelfConfiguration;
+import io.tamada.testkit.internal.ShelfConfiguration;
 import java.nio.file.Path;
 import java.util.Map;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.testkit.ShelfConfiguration;
-import io.tamada.testkit.ShelfProvider;
+import io.tamada.testkit.internal.ShelfConfiguration;
+import io.tamada.testkit.internal.ShelfProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.tamada.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.testkit.ShelfConfiguration;
+import io.tamada.testkit.internal.ShelfConfiguration;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

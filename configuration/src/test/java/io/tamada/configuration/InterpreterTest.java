@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.configuration.Finding.Severity;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.testkit.ShelfConfiguration;
+import io.tamada.testkit.internal.ShelfConfiguration;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.tamada.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.testkit.ShelfConfiguration;
+import io.tamada.testkit.internal.ShelfConfiguration;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.tamada.ctl.command.Commands;
 import io.tamada.ctl.terminal.Console;
 import io.tamada.ctl.terminal.ConsoleWriter;
 import io.tamada.ctl.terminal.TerminalConsole;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.SystemTime;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -17,7 +17,7 @@ import io.tamada.client.RestartRequest;
 import io.tamada.client.StandbySource;
 import io.tamada.client.SwitchoverRequest;
 import io.tamada.client.Verdict;
-import io.tamada.dcs.health.HealthReasons;
+import io.tamada.dcs.health.internal.HealthReasons;
 import io.tamada.ha.model.ConfigDocument;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.testkit.StoreNetwork;
+import io.tamada.testkit.internal.StoreNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.tamada.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
-import io.tamada.testkit.StoreNetwork;
+import io.tamada.testkit.internal.StoreNetwork;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

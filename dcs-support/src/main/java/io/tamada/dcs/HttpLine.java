@@ -2,7 +2,7 @@ package io.tamada.dcs;
 
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.dcs.tls.TlsManagers;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;

@@ -10,7 +10,7 @@ public final class JsonException extends IllegalArgumentException {
         super(message);
     }
 
-    JsonException(String message, Throwable cause) {
+    public JsonException(String message, Throwable cause) {
         super(message, cause);
     }
 }

@@ -111,7 +111,7 @@ public final class KeyPaths {
         };
     }
 
-    static MemberName withoutSlash(MemberName name) {
+    private static MemberName withoutSlash(MemberName name) {
         if (name.value().indexOf('/') >= 0) {
             throw new IllegalArgumentException("name: '" + name + "' must not contain a slash");
         }

@@ -3,6 +3,9 @@ package io.tamada.dcs;
 import io.tamada.dcs.KeyValueStore.Entry;
 import io.tamada.dcs.KeyValueStore.Session;
 import io.tamada.dcs.KeyValueStore.SessionResult;
+import io.tamada.dcs.codec.ClusterCodec;
+import io.tamada.dcs.codec.ClusterDecoder;
+import io.tamada.dcs.internal.OwnName;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsKey;
@@ -61,6 +64,8 @@ public final class KeyValueDcs implements DistributedConfigStore {
     /// Creates a DCS client with a given lock and decoder. The lock prevents concurrent callers
     /// from opening two sessions. Several connections to one cluster can share the decoder, so that
     /// an unchanged key is decoded only once.
+    ///
+    /// @hidden
     public KeyValueDcs(
             KeyValueStore store,
             @Nullable MemberName member,

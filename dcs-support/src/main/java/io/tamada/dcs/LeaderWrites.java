@@ -2,6 +2,7 @@ package io.tamada.dcs;
 
 import io.tamada.dcs.KeyValueStore.Entry;
 import io.tamada.dcs.KeyValueStore.Range;
+import io.tamada.dcs.codec.ClusterCodec;
 import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;

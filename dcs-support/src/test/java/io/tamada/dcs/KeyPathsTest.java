@@ -3,6 +3,7 @@ package io.tamada.dcs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.tamada.dcs.internal.OwnName;
 import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.model.MemberName;

@@ -2,6 +2,7 @@ package io.tamada.dcs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.internal.Timestamps;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

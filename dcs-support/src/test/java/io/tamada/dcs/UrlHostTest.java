@@ -2,6 +2,7 @@ package io.tamada.dcs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.internal.UrlHost;
 import java.net.URI;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -17,6 +17,8 @@ import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.dcs.internal.LeaseKeeper;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -102,6 +104,7 @@ class ArchitectureTest {
                     Map.entry("storage", Set.of("model")),
                     Map.entry("limits", Set.of("model", "settings")),
                     Map.entry("health", Set.of("model")),
+                    Map.entry("journal", Set.of("policy", "")),
                     Map.entry("upgrade", Set.of("model", "dcs", "port")),
                     Map.entry(
                             "policy",
@@ -117,14 +120,20 @@ class ArchitectureTest {
                                     "port",
                                     "reconcile",
                                     "policy",
+                                    "journal",
                                     "upgrade",
                                     "")),
-                    Map.entry("", Set.of("model", "time", "dcs", "port", "policy", "runtime")));
+                    Map.entry(
+                            "",
+                            Set.of(
+                                    "model", "time", "dcs", "port", "policy", "journal",
+                                    "runtime")));
 
     /// The packages of `pg-manager`, each of which may use those before it. All may use the public
     /// values of the root package.
     private static final List<String> POSTGRES_LAYERS =
             List.of(
+                    "internal",
                     "process",
                     "sql",
                     "hba",
@@ -141,6 +150,7 @@ class ArchitectureTest {
                     "bootstrap",
                     "slot",
                     "health",
+                    "guard.internal",
                     "guard",
                     "upgrade");
 
@@ -312,6 +322,17 @@ class ArchitectureTest {
                 .dependOnClassesThat(agent)
                 .allowEmptyShould(true)
                 .check(core());
+    }
+
+    @Test
+    void onlyTheLeaseKeeperCreatesProofOfLeadership() {
+        assertThat(
+                        accessesInProduct(access ->
+                                access.getName().equals("<init>")
+                                        && access.getTargetOwner().isEquivalentTo(HeldLease.class)
+                                        && !access.getOriginOwner()
+                                                .isEquivalentTo(LeaseKeeper.class)))
+                .isEmpty();
     }
 
     /// Rules call the transitions of a state; none assigns it.

@@ -4,8 +4,8 @@ import static io.tamada.dist.BadInputProgram.filesBelow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.BadInputProgram.End;
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.FreePorts;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,9 +3,9 @@ package io.tamada.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.BadInputProgram.End;
-import io.tamada.rest.ProductVersion;
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.FreePorts;
+import io.tamada.rest.internal.ProductVersion;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

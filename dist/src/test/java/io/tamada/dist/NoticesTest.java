@@ -3,7 +3,7 @@ package io.tamada.dist;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.rest.ProductVersion;
+import io.tamada.rest.internal.ProductVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -14,7 +14,7 @@ import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Tags;
 import io.tamada.pg.PostgresSettings;
-import io.tamada.pg.guard.WatchdogSettings;
+import io.tamada.pg.guard.internal.WatchdogSettings;
 import io.tamada.rest.Credentials;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.BadInputProgram.End;
 import io.tamada.testkit.Certificates;
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.FreePorts;
-import io.tamada.testkit.server.EtcdServer;
+import io.tamada.testkit.internal.EtcdServer;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

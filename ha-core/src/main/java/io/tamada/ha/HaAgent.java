@@ -2,6 +2,7 @@ package io.tamada.ha;
 
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberSettings;
@@ -155,6 +156,9 @@ public final class HaAgent implements HaNode, AutoCloseable {
         return engine.journal(most);
     }
 
+    /// For the REST API.
+    ///
+    /// @hidden
     @Override
     public List<RecordedDecision> recorded(int most) {
         return engine.recorded(most);

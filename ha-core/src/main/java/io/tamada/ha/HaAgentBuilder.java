@@ -1,7 +1,8 @@
 package io.tamada.ha;
 
 import io.tamada.ha.dcs.DistributedConfigStore;
-import io.tamada.ha.dcs.LeaseKeeper;
+import io.tamada.ha.dcs.internal.LeaseKeeper;
+import io.tamada.ha.journal.JournalSink;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberSettings;
@@ -101,6 +102,8 @@ public final class HaAgentBuilder {
     }
 
     /// Sets the policy, for recording and mutation testing. Default: [HaPolicy].
+    ///
+    /// @hidden
     public HaAgentBuilder policy(Function<Observation, Step> value) {
         policy = value;
         return this;
@@ -114,6 +117,8 @@ public final class HaAgentBuilder {
     }
 
     /// Sets an additional destination for the in-memory journal. Default: none.
+    ///
+    /// @hidden
     public HaAgentBuilder journal(JournalSink value) {
         journal = value;
         return this;

@@ -2,6 +2,7 @@ package io.tamada.ha;
 
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient;
@@ -52,6 +53,8 @@ public interface HaNode {
 
     /// Returns the newest decisions with their complete input, oldest first. Fewer of these are
     /// retained than journal entries.
+    ///
+    /// @hidden
     default List<RecordedDecision> recorded(int most) {
         return List.of();
     }

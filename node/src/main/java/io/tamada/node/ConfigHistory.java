@@ -3,7 +3,7 @@ package io.tamada.node;
 import io.tamada.configuration.ConfigDifference;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.rest.ConfigService;

@@ -2,7 +2,7 @@ package io.tamada.node;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.internal.UrlHost;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsKey;

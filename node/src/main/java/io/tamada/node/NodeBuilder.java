@@ -5,7 +5,9 @@ import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaListener;
 import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.node.internal.NodeChecks;
+import io.tamada.node.internal.NodeHost;
 import io.tamada.node.log.Redactor;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -90,6 +92,8 @@ public final class NodeBuilder {
     }
 
     /// Sets the process hooks. The default is [NodeHost#NONE].
+    ///
+    /// @hidden
     public NodeBuilder host(NodeHost hooks) {
         host = hooks;
         return this;

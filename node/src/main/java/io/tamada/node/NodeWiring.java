@@ -11,7 +11,6 @@ import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.ClusterSettings;
-import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
@@ -22,6 +21,9 @@ import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.node.internal.LiveSettings;
+import io.tamada.node.internal.NodeHost;
+import io.tamada.node.internal.PeerClients;
 import io.tamada.node.log.JournalFile;
 import io.tamada.node.log.JournalSettings;
 import io.tamada.node.log.Redactor;
@@ -33,11 +35,9 @@ import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.upgrade.LocalUpgrade;
-import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.MemberRelay;
-import io.tamada.rest.PeerSettings;
-import io.tamada.rest.ProductVersion;
 import io.tamada.rest.RestSettings;
+import io.tamada.rest.internal.ProductVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +112,7 @@ final class NodeWiring {
         // It reads the earlier entries while the other components start.
         JournalFile journal = added(parts, journal(first.dataDir()));
 
-        SwappablePeers peers = added(ofAgent, new SwappablePeers(peers(local)));
+        SwappablePeers peers = added(ofAgent, new SwappablePeers(PeerClients.open(local)));
         LocalServer server = new LocalServer(() -> manager(live, live.cluster(settings)));
         ofAgent.add(server::detach);
         PostgresManager postgres = server.attach();
@@ -250,18 +250,6 @@ final class NodeWiring {
         return JournalFile.start(
                 JournalSettings.of(local.document(), local.name().value(), dataDir),
                 new Redactor(local.secrets()));
-    }
-
-    /// Creates the client for the REST APIs of the members.
-    static HttpPeerClient peers(LocalConfiguration local) throws IOException {
-        HttpPeerClient client =
-                new HttpPeerClient(
-                        PeerSettings.of(
-                                local.document().section("ctl"),
-                                local.document().section("restapi")));
-        // The password must not reach another cluster before the first read of the DCS.
-        client.expectCluster(local.scope(), ClusterView.EMPTY);
-        return client;
     }
 
     /// Opens the DCS for this member.

@@ -8,10 +8,17 @@ import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.node.doctor.Doctor;
 import io.tamada.node.doctor.TransitionCheck;
+import io.tamada.node.internal.LiveSettings;
+import io.tamada.node.internal.NodeChecks;
+import io.tamada.node.internal.NodeHost;
+import io.tamada.node.internal.PeerClients;
+import io.tamada.node.internal.Preflight;
+import io.tamada.node.internal.RunningPostmaster;
+import io.tamada.node.internal.UpgradedPrograms;
 import io.tamada.node.pooler.Poolers;
 import io.tamada.node.rehearsal.Rehearsals;
 import io.tamada.node.upgrade.UpgradablePostgres;
@@ -278,7 +285,7 @@ final class RunningNode implements HostProgram {
         }
         RestSettings restSettings = RestSettings.of(next.document().section("restapi"));
         PostgresSettings postgresSettings = live.postgres(next, agent.status().settings());
-        HttpPeerClient nextPeers = NodeWiring.peers(next);
+        HttpPeerClient nextPeers = PeerClients.open(next);
         reloaded.with(next);
         try {
             RestServer serving = rest;

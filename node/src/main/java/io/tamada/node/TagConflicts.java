@@ -1,7 +1,7 @@
 package io.tamada.node;
 
 import io.tamada.ha.model.Tags;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import java.util.ArrayList;
 import java.util.List;
 

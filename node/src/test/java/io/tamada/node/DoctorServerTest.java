@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.testkit.FreePorts;
-import io.tamada.testkit.server.PlainServer;
+import io.tamada.testkit.internal.FreePorts;
+import io.tamada.testkit.internal.PlainServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import io.tamada.configuration.ConfigurationReader;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.node.internal.LiveSettings;
 import io.tamada.rest.RestSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;

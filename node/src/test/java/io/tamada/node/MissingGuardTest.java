@@ -9,6 +9,8 @@ import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.time.SystemTime;
+import io.tamada.node.internal.LiveSettings;
+import io.tamada.node.internal.NodeChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.tamada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.ReadResult;
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.ShelfProvider;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.ShelfProvider;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.testkit.ShelfConfiguration;
+import io.tamada.testkit.internal.ShelfConfiguration;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;

@@ -7,7 +7,7 @@ import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.ReadResult;
-import io.tamada.testkit.ShelfProvider;
+import io.tamada.testkit.internal.ShelfProvider;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

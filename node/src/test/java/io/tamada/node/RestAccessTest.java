@@ -6,7 +6,7 @@ import io.tamada.configuration.ConfigurationReader;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.node.doctor.Doctor;
 import io.tamada.testkit.Certificates;
-import io.tamada.testkit.ShelfConfiguration;
+import io.tamada.testkit.internal.ShelfConfiguration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

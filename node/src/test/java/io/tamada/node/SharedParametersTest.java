@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.Setting;
 import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.pg.ControlledParameter;
+import io.tamada.pg.internal.ControlledParameter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

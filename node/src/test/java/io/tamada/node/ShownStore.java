@@ -14,8 +14,8 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.time.Deadline;
-import io.tamada.testkit.InMemoryStore;
-import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.internal.InMemoryStore;
+import io.tamada.testkit.internal.ManualTime;
 import java.time.Duration;
 
 /// A store that can only be looked at: whoever writes to it fails.

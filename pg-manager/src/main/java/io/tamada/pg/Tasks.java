@@ -2,11 +2,11 @@ package io.tamada.pg;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ControlData;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;

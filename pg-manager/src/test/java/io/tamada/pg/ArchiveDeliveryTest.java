@@ -19,7 +19,7 @@ import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.wal.Spool;
 import io.tamada.pg.wal.WalQueue;
-import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.internal.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.storage.ConfigFiles;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;

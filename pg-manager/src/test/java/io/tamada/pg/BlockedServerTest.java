@@ -15,7 +15,7 @@ import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.Checkpoint;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.Sql;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Callbacks.Event;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -3,6 +3,8 @@ package io.tamada.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.internal.Secret;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Certificates;
 import java.nio.file.Files;

@@ -15,7 +15,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.config.OtherVersion;
 import io.tamada.pg.storage.RestoreGate;
 import io.tamada.testkit.Certificates;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.SystemTime;
-import io.tamada.pg.guard.MachineWatchdog;
-import io.tamada.pg.guard.WatchdogSettings;
-import io.tamada.testkit.ManualTime;
+import io.tamada.pg.guard.internal.MachineWatchdog;
+import io.tamada.pg.guard.internal.WatchdogSettings;
+import io.tamada.testkit.internal.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.Sql;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -20,7 +20,7 @@ import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.WalStream;
 import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.storage.WalSegment;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;

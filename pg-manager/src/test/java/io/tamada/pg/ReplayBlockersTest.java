@@ -9,7 +9,7 @@ import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.task.ReplayBlockers;
-import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.internal.ManualTime;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

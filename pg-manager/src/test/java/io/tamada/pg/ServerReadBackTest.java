@@ -10,7 +10,7 @@ import io.tamada.pg.process.Background;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Certificates;
-import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.internal.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

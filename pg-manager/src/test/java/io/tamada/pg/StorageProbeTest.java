@@ -10,7 +10,7 @@ import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.storage.DataDirectory;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.tamada.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.testkit.Freezer;
+import io.tamada.testkit.internal.Freezer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

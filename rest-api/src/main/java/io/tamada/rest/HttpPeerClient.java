@@ -1,15 +1,15 @@
 package io.tamada.rest;
 
 import io.tamada.dcs.HttpLine;
-import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.internal.UrlHost;
 import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.dcs.peer.MemberLogin;
 import io.tamada.dcs.peer.MemberLogin.Unidentified;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
@@ -17,6 +17,7 @@ import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.rest.endpoint.ReadEndpoints;
 import io.tamada.rest.format.PeerDocuments;
+import io.tamada.rest.internal.ProductVersion;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

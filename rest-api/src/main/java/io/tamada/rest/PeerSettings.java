@@ -1,7 +1,7 @@
 package io.tamada.rest;
 
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.AgentKeys;
 import java.nio.file.Path;
 import java.util.Locale;

@@ -1,10 +1,11 @@
 package io.tamada.rest;
 
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
 import io.tamada.rest.http.CipherSuites;
+import io.tamada.rest.internal.ProductVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -8,7 +8,7 @@ import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.testkit.BusyJvm;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.HaEvent;
 import io.tamada.rest.http.HttpTransport;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.File;
 import java.io.IOException;
 import java.net.Socket;

@@ -8,7 +8,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.rest.RawHttp.Answer;
 import io.tamada.rest.endpoint.Routes;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

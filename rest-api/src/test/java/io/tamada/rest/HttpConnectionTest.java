@@ -2,7 +2,7 @@ package io.tamada.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

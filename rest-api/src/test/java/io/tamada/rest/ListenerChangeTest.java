@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.FreePorts;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

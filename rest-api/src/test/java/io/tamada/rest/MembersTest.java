@@ -12,7 +12,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.rest.RawHttp.Answer;
 import io.tamada.rest.endpoint.ConsoleEndpoint;
 import io.tamada.rest.endpoint.Trend;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;

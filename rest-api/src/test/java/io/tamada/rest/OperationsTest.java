@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dcs.Json;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.rest.RawHttp.Answer;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -33,7 +33,7 @@ import io.tamada.ha.model.Tags;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.RawHttp.Answer;
 import io.tamada.rest.endpoint.ReadEndpoints;
-import io.tamada.testkit.StoreNetwork;
+import io.tamada.testkit.internal.StoreNetwork;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

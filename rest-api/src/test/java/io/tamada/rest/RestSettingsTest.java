@@ -8,7 +8,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.rest.PeerSettings.Verification;
 import io.tamada.rest.auth.Allowlist;
 import io.tamada.rest.auth.HostNames;
-import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.internal.ManualTime;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

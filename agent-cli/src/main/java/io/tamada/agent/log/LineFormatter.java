@@ -2,7 +2,7 @@ package io.tamada.agent.log;
 
 import io.tamada.configuration.launch.SystemdJournal;
 import io.tamada.dcs.Json;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.node.log.Redactor;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,7 +1,7 @@
 package io.tamada.agent.log;
 
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
 import java.nio.file.Path;

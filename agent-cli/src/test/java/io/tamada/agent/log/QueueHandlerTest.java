@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.node.log.LogSink;
 import io.tamada.node.log.Redactor;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

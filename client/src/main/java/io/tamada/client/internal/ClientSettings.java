@@ -5,7 +5,7 @@ import io.tamada.client.InputNames;
 import io.tamada.configuration.launch.BackendJars;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.DynamicKeys;
 import io.tamada.ha.settings.Key;

@@ -8,7 +8,7 @@ import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
-import io.tamada.ha.model.Sites;
+import io.tamada.ha.model.internal.Sites;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
 import io.tamada.dcs.tls.TlsManagers;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.FileSystemException;

@@ -2,7 +2,7 @@ package io.tamada.client.jdbc;
 
 import io.tamada.client.ClusterClient;
 import io.tamada.client.internal.PrimaryTracker;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.jdbc.internal.ConnectionSettings;
 import java.io.PrintWriter;
 import java.sql.Connection;

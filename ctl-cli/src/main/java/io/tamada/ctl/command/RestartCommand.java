@@ -12,7 +12,7 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.terminal.Prompt;
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
 import java.time.OffsetDateTime;

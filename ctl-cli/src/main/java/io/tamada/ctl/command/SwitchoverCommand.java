@@ -11,7 +11,7 @@ import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ctl.terminal.Prompt;
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.MemberName;
 import java.time.Duration;
 import java.time.OffsetDateTime;

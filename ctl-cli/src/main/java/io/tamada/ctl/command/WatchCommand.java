@@ -8,7 +8,7 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.LiveScreen;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ha.dcs.Subscription;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;

@@ -3,7 +3,7 @@ package io.tamada.ctl.command;
 import io.tamada.client.ClientException;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -3,7 +3,7 @@ package io.tamada.ctl.output;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.dcs.health.ClusterHealth;
-import io.tamada.dcs.health.HealthReasons;
+import io.tamada.dcs.health.internal.HealthReasons;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberStatus;

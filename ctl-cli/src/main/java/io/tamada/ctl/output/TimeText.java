@@ -1,7 +1,7 @@
 package io.tamada.ctl.output;
 
 import io.tamada.ctl.CtlError;
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;

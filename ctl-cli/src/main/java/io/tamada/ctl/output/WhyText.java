@@ -4,7 +4,7 @@ import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Explanation;
 import io.tamada.client.RecordedStep;
 import io.tamada.dcs.health.ClusterHealth;
-import io.tamada.dcs.health.HealthReasons;
+import io.tamada.dcs.health.internal.HealthReasons;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import java.time.ZoneId;

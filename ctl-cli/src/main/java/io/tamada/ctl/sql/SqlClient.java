@@ -5,7 +5,7 @@ import io.tamada.client.ServerAddress;
 import io.tamada.dcs.libpq.DriverSecurity;
 import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.dcs.zone.ZoneAliases;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

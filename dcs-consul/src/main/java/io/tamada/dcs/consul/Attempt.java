@@ -2,7 +2,7 @@ package io.tamada.dcs.consul;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.tls.TlsFailures;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;

@@ -1,7 +1,7 @@
 package io.tamada.dcs.consul;
 
-import io.tamada.dcs.StoreSection;
-import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.internal.StoreSection;
+import io.tamada.dcs.internal.UrlHost;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.model.ConfigDocument;
 import java.net.URI;

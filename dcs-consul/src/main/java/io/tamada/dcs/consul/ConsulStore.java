@@ -1,9 +1,9 @@
 package io.tamada.dcs.consul;
 
-import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
-import io.tamada.dcs.ServerVersion;
+import io.tamada.dcs.internal.AccessDenial;
+import io.tamada.dcs.internal.ServerVersion;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.Subscription;

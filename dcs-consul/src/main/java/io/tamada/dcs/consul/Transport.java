@@ -1,7 +1,6 @@
 package io.tamada.dcs.consul;
 
 import com.google.common.net.HostAndPort;
-import io.tamada.dcs.HostAddresses;
 import io.tamada.dcs.call.Outcome;
 import io.tamada.dcs.call.Outcome.Kind;
 import io.tamada.dcs.call.ServerCalls;
@@ -9,6 +8,7 @@ import io.tamada.dcs.call.ServerCalls.Permit;
 import io.tamada.dcs.call.ServerCalls.Repeat;
 import io.tamada.dcs.call.ServerCalls.Result;
 import io.tamada.dcs.call.ServerOrder;
+import io.tamada.dcs.internal.HostAddresses;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;

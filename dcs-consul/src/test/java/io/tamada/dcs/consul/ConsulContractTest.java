@@ -6,7 +6,7 @@ import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberName;
 import io.tamada.testkit.DcsServerContract;
-import io.tamada.testkit.server.ConsulServer;
+import io.tamada.testkit.internal.ConsulServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import io.tamada.dcs.KeyValueDcs;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberName;
 import io.tamada.testkit.DcsFaultsContract;
-import io.tamada.testkit.server.ConsulServer;
+import io.tamada.testkit.internal.ConsulServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.DcsTlsContract;
-import io.tamada.testkit.server.ConsulServer;
+import io.tamada.testkit.internal.ConsulServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.tamada.dcs.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.time.Deadline;
-import io.tamada.testkit.server.ConsulServer;
+import io.tamada.testkit.internal.ConsulServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

@@ -2,8 +2,8 @@ package io.tamada.dcs.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.ManualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,15 +1,15 @@
 package io.tamada.dcs.etcd;
 
-import io.tamada.dcs.AccessDenial;
-import io.tamada.dcs.ClusterCodec;
-import io.tamada.dcs.ClusterDecoder;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Entry;
 import io.tamada.dcs.KeyValueStore.Range;
 import io.tamada.dcs.LeaderWrites;
-import io.tamada.dcs.OwnName;
+import io.tamada.dcs.codec.ClusterCodec;
+import io.tamada.dcs.codec.ClusterDecoder;
 import io.tamada.dcs.etcd.Etcd2Reply.Answered;
 import io.tamada.dcs.etcd.Etcd2Reply.Node;
+import io.tamada.dcs.internal.AccessDenial;
+import io.tamada.dcs.internal.OwnName;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsKey;

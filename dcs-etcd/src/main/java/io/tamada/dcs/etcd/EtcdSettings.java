@@ -1,12 +1,12 @@
 package io.tamada.dcs.etcd;
 
-import io.tamada.dcs.StoreSection;
+import io.tamada.dcs.internal.StoreSection;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

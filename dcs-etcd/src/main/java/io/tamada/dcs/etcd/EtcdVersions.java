@@ -1,7 +1,7 @@
 package io.tamada.dcs.etcd;
 
 import io.tamada.dcs.HttpLine;
-import io.tamada.dcs.ServerVersion;
+import io.tamada.dcs.internal.ServerVersion;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.time.Deadline;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.tamada.dcs.etcd;
 
-import io.tamada.dcs.HostAddresses;
 import io.tamada.dcs.call.ServerOrder;
+import io.tamada.dcs.internal.HostAddresses;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;

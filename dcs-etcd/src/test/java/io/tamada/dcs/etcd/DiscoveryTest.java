@@ -3,8 +3,8 @@ package io.tamada.dcs.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.time.Deadline;
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.ManualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

@@ -2,8 +2,8 @@ package io.tamada.dcs.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
+import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Precondition;
@@ -13,8 +13,8 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.server.EtcdServer;
+import io.tamada.testkit.internal.EtcdServer;
+import io.tamada.testkit.internal.Eventually;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

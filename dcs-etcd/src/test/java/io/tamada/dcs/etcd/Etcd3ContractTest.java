@@ -5,7 +5,7 @@ import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberName;
 import io.tamada.testkit.DcsServerContract;
-import io.tamada.testkit.server.EtcdServer;
+import io.tamada.testkit.internal.EtcdServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tamada.dcs.etcd;
 
-import io.tamada.testkit.server.EtcdServer;
+import io.tamada.testkit.internal.EtcdServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 

@@ -12,7 +12,7 @@ import io.grpc.stub.StreamObserver;
 import io.tamada.dcs.call.ServerCalls.Repeat;
 import io.tamada.dcs.etcd.Etcd3Wire.Reply;
 import io.tamada.ha.time.Deadline;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.KeyPaths;
 import io.tamada.ha.time.Deadline;
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.server.EtcdServer;
+import io.tamada.testkit.internal.EtcdServer;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.tamada.dcs.call.ServerCalls.Permit;
 import io.tamada.dcs.call.ServerCalls.Repeat;
 import io.tamada.dcs.call.ServerCalls.Result;
 import io.tamada.dcs.tls.TlsFailures;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;

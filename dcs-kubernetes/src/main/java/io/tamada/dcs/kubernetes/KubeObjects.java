@@ -1,7 +1,7 @@
 package io.tamada.dcs.kubernetes;
 
 import io.tamada.dcs.Json;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;

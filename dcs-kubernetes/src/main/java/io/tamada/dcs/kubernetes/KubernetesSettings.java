@@ -1,8 +1,8 @@
 package io.tamada.dcs.kubernetes;
 
-import io.tamada.dcs.StoreSection;
+import io.tamada.dcs.internal.StoreSection;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.tamada.dcs.kubernetes;
 
-import io.tamada.dcs.AccessDenial;
-import io.tamada.dcs.ClusterCodec;
-import io.tamada.dcs.ClusterDecoder;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Entry;
-import io.tamada.dcs.OwnName;
+import io.tamada.dcs.codec.ClusterCodec;
+import io.tamada.dcs.codec.ClusterDecoder;
+import io.tamada.dcs.internal.AccessDenial;
+import io.tamada.dcs.internal.OwnName;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsKey;

@@ -1,6 +1,6 @@
 package io.tamada.dcs.kubernetes;
 
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

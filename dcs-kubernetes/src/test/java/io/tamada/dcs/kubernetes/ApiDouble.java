@@ -3,7 +3,7 @@ package io.tamada.dcs.kubernetes;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.tamada.testkit.KubernetesServer;
+import io.tamada.testkit.internal.KubernetesServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.tamada.dcs.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.AccessDenial;
+import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.LeaseGrant;
@@ -17,9 +17,9 @@ import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.KubernetesServer;
-import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.KubernetesServer;
+import io.tamada.testkit.internal.ManualTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

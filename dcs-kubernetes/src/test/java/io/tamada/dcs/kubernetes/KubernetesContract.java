@@ -6,7 +6,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.DcsContract;
 import io.tamada.testkit.DcsHarness;
-import io.tamada.testkit.KubernetesServer;
+import io.tamada.testkit.internal.KubernetesServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.tamada.dcs.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.ClusterCodec;
 import io.tamada.dcs.KeyValueStore.Entry;
+import io.tamada.dcs.codec.ClusterCodec;
 import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;

@@ -3,7 +3,7 @@ package io.tamada.dcs.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.time.TimeSource;
-import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.internal.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -2,7 +2,7 @@ package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupId;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
 import java.io.FileNotFoundException;
 import java.io.IOException;

@@ -13,7 +13,7 @@ import io.tamada.dcs.raft.machine.Outcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Peers;
 import io.tamada.ha.dcs.StoreServers;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.tamada.dcs.raft;
 
-import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
+import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.dcs.raft.machine.Command;
 import io.tamada.dcs.raft.machine.Command.Condition;
 import io.tamada.dcs.raft.machine.CommandCodec;

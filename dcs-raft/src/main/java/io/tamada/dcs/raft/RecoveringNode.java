@@ -2,8 +2,8 @@ package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Network;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;

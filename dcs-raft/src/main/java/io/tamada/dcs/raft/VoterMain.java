@@ -8,7 +8,7 @@ import io.tamada.configuration.launch.SystemdJournal;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.SystemTime;
 import java.io.PrintStream;
 import java.nio.file.Files;

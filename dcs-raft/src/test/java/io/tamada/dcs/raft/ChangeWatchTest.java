@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.time.Deadline;
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.Waiter;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.Waiter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -9,7 +9,7 @@ import io.tamada.dcs.raft.machine.KvMachine;
 import io.tamada.dcs.raft.machine.Outcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.StoreServers;
-import io.tamada.testkit.Mutations;
+import io.tamada.testkit.internal.Mutations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

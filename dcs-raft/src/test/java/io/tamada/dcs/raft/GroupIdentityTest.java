@@ -10,7 +10,7 @@ import io.tamada.dcs.raft.machine.Command;
 import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupId;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

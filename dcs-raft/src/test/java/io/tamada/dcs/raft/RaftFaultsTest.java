@@ -16,7 +16,7 @@ import io.tamada.dcs.raft.wire.Network;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.WriteResult;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.tamada.dcs.raft;
 
 import static io.tamada.dcs.raft.RaftGroup.in;
-import static io.tamada.testkit.LeaseAssertions.assertBeforeExpiry;
+import static io.tamada.testkit.internal.LeaseAssertions.assertBeforeExpiry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.KeyValueStore.Entry;
@@ -11,7 +11,7 @@ import io.tamada.dcs.KeyValueStore.SessionResult;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.time.Deadline;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.tamada.dcs.raft;
 import static io.tamada.dcs.raft.RaftGroupTest.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,8 @@
 package io.tamada.dcs.health;
 
 import io.tamada.dcs.health.ClusterHealth.Reason;
+import io.tamada.dcs.health.internal.HealthReasons;
+import io.tamada.dcs.health.internal.RehearsedRoutes;
 import io.tamada.ha.model.AlarmCode;
 import java.util.List;
 import java.util.Optional;

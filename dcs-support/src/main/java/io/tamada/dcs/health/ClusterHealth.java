@@ -1,5 +1,7 @@
 package io.tamada.dcs.health;
 
+import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.dcs.health.internal.HealthReasons;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
@@ -60,6 +62,8 @@ public record ClusterHealth(
     }
 
     /// Judges a cluster. Has no side effects.
+    ///
+    /// @hidden
     public static ClusterHealth of(HealthFacts facts) {
         return of(facts, null);
     }

@@ -1,10 +1,13 @@
 package io.tamada.dcs.health;
 
+import io.tamada.dcs.health.internal.Claim;
+import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.dcs.health.internal.RehearsedRoutes;
 import io.tamada.dcs.peer.Rehearsal.Route;
 import io.tamada.ha.dcs.StoreServers;
-import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection;
 import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.MemberName;
@@ -59,7 +62,7 @@ public record FailoverOutlook(
         return isPossible() ? candidates.getFirst() : null;
     }
 
-    boolean awaitsRehearsal() {
+    public boolean awaitsRehearsal() {
         return obstacle.equals(NOT_REHEARSED);
     }
 

@@ -2,7 +2,7 @@ package io.tamada.dcs.health;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ConfigDocument;
@@ -15,7 +15,7 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.election.Obstacles;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -116,7 +116,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     }
 
     /// Whether the other member is connected to this one, lacks WAL and acknowledges nothing.
-    boolean seesStalled(MemberName other) {
+    public boolean seesStalled(MemberName other) {
         return observed(MemberObservations.STALLED_STANDBYS) instanceof List<?> names
                 && names.contains(other.value());
     }
@@ -219,11 +219,11 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                 || alarms().stream().anyMatch(alarm -> alarm.code().equals("dcs_write_refused"));
     }
 
-    boolean reachesDcs() {
+    public boolean reachesDcs() {
         return !own().containsKey(DCS_FAILS);
     }
 
-    Stream<MemberName> absentMembers() {
+    public Stream<MemberName> absentMembers() {
         return own().get(ABSENT) instanceof List<?> names
                 ? names.stream()
                         .mapMulti((name, found) -> {
@@ -236,7 +236,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                 : Stream.empty();
     }
 
-    Tags tags() {
+    public Tags tags() {
         Map<String, Object> result = new LinkedHashMap<>();
         if (document.get("tags") instanceof Map<?, ?> map) {
             map.forEach((name, tag) -> {
@@ -263,7 +263,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     }
 
     /// Returns why the standby holds back its replay on purpose; null if it does not.
-    @Nullable String replayDelay() {
+    public @Nullable String replayDelay() {
         if (document.get("xlog") instanceof Map<?, ?> xlog
                 && Boolean.TRUE.equals(xlog.get("paused"))) {
             return "its replay is paused";
@@ -274,7 +274,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     }
 
     /// Whether the last check with this name has completed.
-    boolean hasChecked(String name) {
+    public boolean hasChecked(String name) {
         return observed("checked") instanceof List<?> names && names.contains(name);
     }
 

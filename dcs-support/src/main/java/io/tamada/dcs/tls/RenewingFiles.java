@@ -1,6 +1,6 @@
 package io.tamada.dcs.tls;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.lang.System.Logger.Level;

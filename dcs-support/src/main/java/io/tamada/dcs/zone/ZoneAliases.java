@@ -1,6 +1,6 @@
 package io.tamada.dcs.zone;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.ZoneId;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.health.ClusterHealth.State;
+import io.tamada.dcs.health.internal.Claim;
+import io.tamada.dcs.health.internal.FailoverTime;
+import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;

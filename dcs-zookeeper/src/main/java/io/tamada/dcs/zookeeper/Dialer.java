@@ -1,7 +1,7 @@
 package io.tamada.dcs.zookeeper;
 
-import io.tamada.dcs.ServerVersion;
-import io.tamada.ha.model.Errors;
+import io.tamada.dcs.internal.ServerVersion;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.tamada.dcs.zookeeper;
 
-import io.tamada.dcs.HostAddresses;
+import io.tamada.dcs.internal.HostAddresses;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;

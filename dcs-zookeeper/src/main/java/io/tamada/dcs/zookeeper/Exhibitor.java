@@ -3,7 +3,7 @@ package io.tamada.dcs.zookeeper;
 import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.internal.UrlHost;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;

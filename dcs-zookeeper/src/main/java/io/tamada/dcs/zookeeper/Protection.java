@@ -5,7 +5,7 @@ import io.tamada.dcs.JsonException;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;

@@ -1,9 +1,9 @@
 package io.tamada.dcs.zookeeper;
 
-import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Entry;
 import io.tamada.dcs.KeyValueStore.Range;
+import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;

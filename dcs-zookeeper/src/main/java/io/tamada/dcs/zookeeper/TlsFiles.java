@@ -1,10 +1,10 @@
 package io.tamada.dcs.zookeeper;
 
-import io.tamada.dcs.StoreSection;
+import io.tamada.dcs.internal.StoreSection;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.dcs.tls.RenewingFiles;
 import io.tamada.dcs.tls.TlsManagers;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;

@@ -1,6 +1,6 @@
 package io.tamada.dcs.zookeeper;
 
-import io.tamada.dcs.StoreSection;
+import io.tamada.dcs.internal.StoreSection;
 import io.tamada.ha.model.ConfigDocument;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.tamada.dcs.zookeeper;
 
-import io.tamada.dcs.ServerVersion;
+import io.tamada.dcs.internal.ServerVersion;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.tamada.dcs.zookeeper;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tamada.testkit.server.ZooKeeperServer;
+import io.tamada.testkit.internal.ZooKeeperServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

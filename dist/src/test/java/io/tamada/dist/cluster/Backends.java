@@ -3,9 +3,9 @@ package io.tamada.dist.cluster;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Dcs;
-import io.tamada.testkit.KubernetesServer;
-import io.tamada.testkit.server.ConsulServer;
-import io.tamada.testkit.server.ZooKeeperServer;
+import io.tamada.testkit.internal.ConsulServer;
+import io.tamada.testkit.internal.KubernetesServer;
+import io.tamada.testkit.internal.ZooKeeperServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 

@@ -7,7 +7,7 @@ import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.node.TamadaNode;
 import io.tamada.testkit.BusyJvm;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.ProxySelector;

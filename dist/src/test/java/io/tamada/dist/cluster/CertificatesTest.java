@@ -8,7 +8,7 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
 import io.tamada.testkit.Certificates;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

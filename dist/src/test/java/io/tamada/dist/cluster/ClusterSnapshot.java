@@ -3,7 +3,7 @@ package io.tamada.dist.cluster;
 import io.tamada.dcs.Json;
 import io.tamada.harness.JsonTree;
 import io.tamada.harness.Member;
-import io.tamada.testkit.server.EtcdServer;
+import io.tamada.testkit.internal.EtcdServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -11,7 +11,7 @@ import io.tamada.harness.Member;
 import io.tamada.harness.Software;
 import io.tamada.harness.Sql;
 import io.tamada.harness.Workload;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
-import io.tamada.testkit.server.ZooKeeperServer;
+import io.tamada.testkit.internal.ZooKeeperServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

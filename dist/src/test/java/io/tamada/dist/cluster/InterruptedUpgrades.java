@@ -25,7 +25,7 @@ import io.tamada.ha.upgrade.UpgradeRecord.Role;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

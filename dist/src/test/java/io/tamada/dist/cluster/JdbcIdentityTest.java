@@ -13,7 +13,7 @@ import io.tamada.harness.Member;
 import io.tamada.harness.Sql;
 import io.tamada.jdbc.TamadaDataSource;
 import io.tamada.testkit.Certificates;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Daemon;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.tamada.dist.cluster;
 
 import io.tamada.dist.Programs;
 import io.tamada.harness.Shell;
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.FreePorts;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

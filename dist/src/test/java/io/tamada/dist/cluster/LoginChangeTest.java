@@ -9,7 +9,7 @@ import io.tamada.harness.Member;
 import io.tamada.harness.PrivateFiles;
 import io.tamada.harness.Sql;
 import io.tamada.testkit.Certificates;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

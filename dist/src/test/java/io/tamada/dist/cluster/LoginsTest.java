@@ -14,7 +14,7 @@ import io.tamada.harness.PrivateFiles;
 import io.tamada.harness.Shell;
 import io.tamada.harness.YamlText;
 import io.tamada.testkit.Certificates;
-import io.tamada.testkit.Freezer;
+import io.tamada.testkit.internal.Freezer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

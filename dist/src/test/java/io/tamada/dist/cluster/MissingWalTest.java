@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;

@@ -10,7 +10,7 @@ import io.tamada.harness.JsonTree;
 import io.tamada.harness.Member;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

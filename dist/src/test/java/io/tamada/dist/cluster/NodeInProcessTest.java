@@ -11,7 +11,7 @@ import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.node.NodeException;
 import io.tamada.node.TamadaNode;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

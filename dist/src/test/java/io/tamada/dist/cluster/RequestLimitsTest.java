@@ -6,7 +6,7 @@ import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.harness.Member;
 import io.tamada.testkit.Certificates;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -13,7 +13,7 @@ import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
 import io.tamada.harness.Sql;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.http.HttpClient;

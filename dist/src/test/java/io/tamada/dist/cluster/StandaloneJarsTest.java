@@ -6,7 +6,7 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
-import io.tamada.rest.ProductVersion;
+import io.tamada.rest.internal.ProductVersion;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static io.tamada.dist.cluster.InterruptedUpgrades.STEPS;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.Timings;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -12,7 +12,7 @@ import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

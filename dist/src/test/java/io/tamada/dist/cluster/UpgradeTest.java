@@ -19,7 +19,7 @@ import io.tamada.harness.Member;
 import io.tamada.harness.PgBouncer;
 import io.tamada.harness.PooledClient;
 import io.tamada.harness.Shell;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;

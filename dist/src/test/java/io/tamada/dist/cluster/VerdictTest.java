@@ -11,7 +11,7 @@ import io.tamada.harness.Dcs;
 import io.tamada.harness.JsonTree;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.JsonTree;
 import io.tamada.harness.Member;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.util.List;
 
 /// The assertion on the cluster's health that the fault tests share. Use it on states that last, so

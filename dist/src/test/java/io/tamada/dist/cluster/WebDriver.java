@@ -3,7 +3,7 @@ package io.tamada.dist.cluster;
 import io.tamada.dcs.Json;
 import io.tamada.dist.Programs;
 import io.tamada.harness.JsonTree;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dist.Programs;
 import io.tamada.harness.Shell;
 import io.tamada.harness.Shell.Result;
-import io.tamada.testkit.FreePorts;
+import io.tamada.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.tamada.ha.dcs;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,19 +1,22 @@
 package io.tamada.ha.dcs;
 
+import io.tamada.ha.dcs.internal.LeaseKeeper;
 import java.time.Duration;
 
 /// Proof of leadership: the DCS granted the leader key, and the lease has not expired by the local
 /// clock.
 ///
-/// Only [LeaseKeeper] creates instances. Operations that require leadership take one as an
-/// argument.
+/// Only the engine creates instances. Operations that require leadership take one as an argument.
 public final class HeldLease {
 
     private final LeaseKeeper keeper;
     private final LeaseGrant grant;
     private final long edgeNanos;
 
-    HeldLease(LeaseKeeper keeper, LeaseGrant grant, long edgeNanos) {
+    /// For the engine alone.
+    ///
+    /// @hidden
+    public HeldLease(LeaseKeeper keeper, LeaseGrant grant, long edgeNanos) {
         this.keeper = keeper;
         this.grant = grant;
         this.edgeNanos = edgeNanos;

@@ -5,7 +5,7 @@ import io.tamada.ha.model.Revision;
 import java.time.Duration;
 
 /// A backend's confirmation that it granted the leader key. It carries no expiry time;
-/// [LeaseKeeper] derives a [HeldLease] from it.
+/// [io.tamada.ha.dcs.internal.LeaseKeeper] derives a [HeldLease] from it.
 ///
 /// @param holder the owner
 /// @param revision the version of the leader key

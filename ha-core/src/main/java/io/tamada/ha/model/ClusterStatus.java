@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import io.tamada.ha.model.internal.Sites;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;

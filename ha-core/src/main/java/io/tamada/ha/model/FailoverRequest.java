@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import io.tamada.ha.model.internal.Sites;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import io.tamada.ha.model.internal.WalHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;

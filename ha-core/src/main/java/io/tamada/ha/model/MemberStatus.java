@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import io.tamada.ha.model.internal.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,7 @@
 package io.tamada.ha.model;
 
+import io.tamada.ha.model.internal.SharedParameter;
+import io.tamada.ha.model.internal.Values;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;

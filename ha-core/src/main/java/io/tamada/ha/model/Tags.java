@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
 import java.util.Collections;

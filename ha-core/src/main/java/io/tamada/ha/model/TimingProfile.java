@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A named set of defaults for `ttl`, `loop_wait` and `retry_timeout`.
-public enum TimingProfile {
+enum TimingProfile {
     /// Patroni's defaults.
     DEFAULT(
             (int) DynamicKeys.TTL.defaultValue(),

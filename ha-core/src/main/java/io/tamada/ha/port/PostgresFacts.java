@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a [PostgresControl] knows beside the state of the server. A new fact is added here, and
-/// passes through every [RelayedPostgres] without a method of its own.
+/// passes through every [io.tamada.ha.port.internal.RelayedPostgres] without a method of its own.
 public final class PostgresFacts {
     private final @Nullable StorageFault storageFault;
     private final @Nullable MissingWal missingWal;
@@ -69,7 +69,7 @@ public final class PostgresFacts {
     }
 
     /// Returns these facts with the answers of a control that may override those methods.
-    PostgresFacts through(PostgresControl relay) {
+    public PostgresFacts through(PostgresControl relay) {
         return builder(relay)
                 .asynchronousDefaults(asynchronousDefaults)
                 .hostFault(hostFault)

@@ -1,8 +1,8 @@
 package io.tamada.ha.reconcile;
 
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;

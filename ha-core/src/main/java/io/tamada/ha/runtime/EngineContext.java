@@ -1,8 +1,8 @@
 package io.tamada.ha.runtime;
 
-import io.tamada.ha.JournalSink;
 import io.tamada.ha.dcs.DistributedConfigStore;
-import io.tamada.ha.dcs.LeaseKeeper;
+import io.tamada.ha.dcs.internal.LeaseKeeper;
+import io.tamada.ha.journal.JournalSink;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Problem;

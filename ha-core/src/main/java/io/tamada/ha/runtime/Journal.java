@@ -1,8 +1,8 @@
 package io.tamada.ha.runtime;
 
 import io.tamada.ha.JournalEntry;
-import io.tamada.ha.JournalSink;
-import io.tamada.ha.RecordedDecision;
+import io.tamada.ha.journal.JournalSink;
+import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.policy.Decision;

@@ -1,8 +1,8 @@
 package io.tamada.ha.runtime;
 
 import io.tamada.ha.dcs.HeldLease;
-import io.tamada.ha.dcs.LeaseKeeper;
 import io.tamada.ha.dcs.LeaseResult;
+import io.tamada.ha.dcs.internal.LeaseKeeper;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.lease.WriteAuthority;
 import io.tamada.ha.port.Mailbox.WakeReason;

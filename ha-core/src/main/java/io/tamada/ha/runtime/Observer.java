@@ -1,7 +1,7 @@
 package io.tamada.ha.runtime;
 
-import io.tamada.ha.dcs.LeaseKeeper;
 import io.tamada.ha.dcs.ReadResult;
+import io.tamada.ha.dcs.internal.LeaseKeeper;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;

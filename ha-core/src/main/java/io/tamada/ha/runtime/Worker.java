@@ -1,7 +1,7 @@
 package io.tamada.ha.runtime;
 
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;

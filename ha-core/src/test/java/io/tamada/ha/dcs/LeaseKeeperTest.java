@@ -2,6 +2,7 @@ package io.tamada.ha.dcs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.dcs.internal.LeaseKeeper;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;

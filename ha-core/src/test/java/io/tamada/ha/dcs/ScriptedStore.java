@@ -1,5 +1,6 @@
 package io.tamada.ha.dcs;
 
+import io.tamada.ha.dcs.internal.LeaseKeeper;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Revision;

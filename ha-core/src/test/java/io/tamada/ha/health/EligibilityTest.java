@@ -3,6 +3,7 @@ package io.tamada.ha.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;

@@ -2,6 +2,7 @@ package io.tamada.ha.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import org.junit.jupiter.api.Test;

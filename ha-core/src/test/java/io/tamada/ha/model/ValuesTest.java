@@ -2,6 +2,7 @@ package io.tamada.ha.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.internal.Values;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

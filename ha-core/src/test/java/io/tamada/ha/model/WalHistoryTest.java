@@ -2,7 +2,8 @@ package io.tamada.ha.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.WalHistory.Relation;
+import io.tamada.ha.model.internal.WalHistory;
+import io.tamada.ha.model.internal.WalHistory.Relation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import static io.tamada.ha.policy.Given.upstreamOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.LeaseResult;
-import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Initialization;

@@ -2,12 +2,12 @@ package io.tamada.ha.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.JournalSink;
 import io.tamada.ha.dcs.LeaseGrant;
-import io.tamada.ha.dcs.LeaseKeeper;
 import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.ScriptedStore;
+import io.tamada.ha.dcs.internal.LeaseKeeper;
+import io.tamada.ha.journal.JournalSink;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Revision;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.HostFault;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresFacts;
-import io.tamada.ha.port.RelayedPostgres;
+import io.tamada.ha.port.internal.RelayedPostgres;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;

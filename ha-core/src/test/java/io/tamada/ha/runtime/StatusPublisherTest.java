@@ -2,7 +2,7 @@ package io.tamada.ha.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.JournalSink;
+import io.tamada.ha.journal.JournalSink;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.port.Mailbox;

@@ -2,9 +2,9 @@ package io.tamada.node.doctor;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;

@@ -3,7 +3,7 @@ package io.tamada.node.doctor;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.pg.process.OwnUser;

@@ -2,7 +2,7 @@ package io.tamada.node.doctor;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ReplicationMode;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.settings.BootstrapSettings;
 import java.util.ArrayList;

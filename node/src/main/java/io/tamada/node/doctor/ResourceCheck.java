@@ -1,7 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package io.tamada.node.doctor;
 
-import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.internal.UrlHost;
 import io.tamada.pg.login.Logins;
 import java.net.URI;
 import java.sql.Connection;

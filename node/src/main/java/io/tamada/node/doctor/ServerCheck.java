@@ -3,7 +3,7 @@ package io.tamada.node.doctor;
 import io.tamada.configuration.HostPort;
 import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.login.Logins;
 import java.io.IOException;

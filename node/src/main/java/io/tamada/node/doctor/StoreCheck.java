@@ -1,6 +1,6 @@
 package io.tamada.node.doctor;
 
-import io.tamada.dcs.AccessDenial;
+import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.HaTimings;

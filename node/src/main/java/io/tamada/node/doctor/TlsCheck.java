@@ -1,7 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.dcs.tls.PemFiles;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static io.tamada.node.generate.Template.map;
 
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Errors;
-import io.tamada.ha.model.SharedParameter;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.model.internal.SharedParameter;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;

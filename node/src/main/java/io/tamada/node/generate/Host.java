@@ -2,7 +2,7 @@ package io.tamada.node.generate;
 
 import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.internal.SlotNames;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;

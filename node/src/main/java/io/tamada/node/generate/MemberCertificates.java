@@ -2,7 +2,7 @@ package io.tamada.node.generate;
 
 import io.tamada.dcs.identity.HostNames;
 import io.tamada.dcs.tls.PemFiles;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.nio.file.Files;

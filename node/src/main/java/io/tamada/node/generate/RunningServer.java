@@ -1,6 +1,6 @@
 package io.tamada.node.generate;
 
-import io.tamada.ha.model.SharedParameter;
+import io.tamada.ha.model.internal.SharedParameter;
 import io.tamada.pg.process.DriverLogin;
 import java.io.IOException;
 import java.nio.file.Files;

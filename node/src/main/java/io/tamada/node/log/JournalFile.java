@@ -2,10 +2,10 @@ package io.tamada.node.log;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.ObservationCodec;
+import io.tamada.dcs.codec.ObservationCodec;
 import io.tamada.ha.JournalEntry;
-import io.tamada.ha.JournalSink;
-import io.tamada.ha.RecordedDecision;
+import io.tamada.ha.journal.JournalSink;
+import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
 import java.lang.System.Logger.Level;

@@ -1,6 +1,6 @@
 package io.tamada.node.pooler;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,10 +2,10 @@ package io.tamada.node.pooler;
 
 import io.tamada.configuration.HostPort;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
-import io.tamada.pg.Secret;
+import io.tamada.pg.internal.Secret;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tamada.node.pooler;
 
-import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.internal.UrlHost;
 import io.tamada.ha.model.MemberName;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;

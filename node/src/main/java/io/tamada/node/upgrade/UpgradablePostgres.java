@@ -2,13 +2,13 @@ package io.tamada.node.upgrade;
 
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PostgresControl;
-import io.tamada.ha.port.RelayedPostgres;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.port.internal.RelayedPostgres;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.upgrade.DataOffer;
 import io.tamada.ha.upgrade.LocalState;

@@ -1,6 +1,6 @@
 package io.tamada.pg.archive;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.wal.WalQueue;

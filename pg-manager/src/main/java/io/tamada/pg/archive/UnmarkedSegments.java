@@ -1,9 +1,9 @@
 package io.tamada.pg.archive;
 
 import io.tamada.ha.model.ControlData;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.StartRecord;

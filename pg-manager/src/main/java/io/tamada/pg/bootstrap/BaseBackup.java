@@ -1,6 +1,6 @@
 package io.tamada.pg.bootstrap;
 
-import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;

@@ -1,9 +1,9 @@
 package io.tamada.pg.bootstrap;
 
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.process.Command;

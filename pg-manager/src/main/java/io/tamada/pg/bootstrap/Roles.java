@@ -1,7 +1,7 @@
 package io.tamada.pg.bootstrap;
 
-import io.tamada.pg.Credentials;
-import io.tamada.pg.Secret;
+import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.internal.Secret;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Sql;

@@ -2,8 +2,8 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.model.Values;
-import io.tamada.pg.ControlledParameter;
+import io.tamada.ha.model.internal.Values;
+import io.tamada.pg.internal.ControlledParameter;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerConfig;

@@ -1,6 +1,6 @@
 package io.tamada.pg.config;
 
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.storage.DataDirectory;

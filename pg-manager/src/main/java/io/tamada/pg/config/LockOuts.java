@@ -1,8 +1,8 @@
 package io.tamada.pg.config;
 
 import io.tamada.dcs.libpq.LibpqEnvironment;
-import io.tamada.pg.Credentials;
 import io.tamada.pg.hba.HbaRules;
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.process.LibpqDefaults;
 import io.tamada.pg.settings.ServerSettings;
 import java.util.ArrayList;

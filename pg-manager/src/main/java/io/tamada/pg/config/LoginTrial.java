@@ -2,7 +2,7 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
-import io.tamada.pg.Credentials;
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.PostgresInstance;

@@ -1,8 +1,8 @@
 package io.tamada.pg.config;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.ControlledParameter;
+import io.tamada.pg.internal.ControlledParameter;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;

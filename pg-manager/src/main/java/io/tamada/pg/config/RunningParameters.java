@@ -1,8 +1,8 @@
 package io.tamada.pg.config;
 
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.ha.model.Values;
-import io.tamada.pg.ControlledParameter;
+import io.tamada.ha.model.internal.Values;
+import io.tamada.pg.internal.ControlledParameter;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.ConnInfo;

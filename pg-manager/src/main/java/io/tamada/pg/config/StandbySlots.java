@@ -2,8 +2,8 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.SlotNames;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.SlotNames;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.DynamicKeys;
 import io.tamada.ha.settings.Key;
 import io.tamada.pg.settings.Parameters;

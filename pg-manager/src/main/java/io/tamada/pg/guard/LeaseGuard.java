@@ -1,10 +1,11 @@
 package io.tamada.pg.guard;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.guard.internal.GuardFile;
 import io.tamada.pg.process.OwnUser;
 import io.tamada.pg.process.RuntimeFiles;
 import java.io.IOException;

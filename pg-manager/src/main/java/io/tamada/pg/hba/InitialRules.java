@@ -1,6 +1,6 @@
 package io.tamada.pg.hba;
 
-import io.tamada.pg.Credentials;
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.sql.Sql;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
-import io.tamada.pg.Credentials;
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;

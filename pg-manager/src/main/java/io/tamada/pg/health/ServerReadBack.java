@@ -2,11 +2,11 @@ package io.tamada.pg.health;
 
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.Background;

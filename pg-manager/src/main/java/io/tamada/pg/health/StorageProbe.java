@@ -1,7 +1,7 @@
 package io.tamada.pg.health;
 
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;

@@ -1,8 +1,8 @@
 package io.tamada.pg.login;
 
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.storage.SourceHistory;
 import java.sql.SQLException;

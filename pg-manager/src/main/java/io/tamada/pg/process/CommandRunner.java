@@ -1,6 +1,6 @@
 package io.tamada.pg.process;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.tamada.pg.process;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;

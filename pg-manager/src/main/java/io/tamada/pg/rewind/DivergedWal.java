@@ -2,12 +2,12 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ControlData;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.process.Background;
 import io.tamada.pg.process.Job;
 import io.tamada.pg.server.PostgresInstance;

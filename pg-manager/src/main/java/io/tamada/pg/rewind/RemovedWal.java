@@ -1,7 +1,7 @@
 package io.tamada.pg.rewind;
 
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.RemoteLogin;
 import io.tamada.pg.server.SourceCheck;

@@ -1,6 +1,6 @@
 package io.tamada.pg.rewind;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.process.Mounts;
 import io.tamada.pg.process.OwnUser;

@@ -1,9 +1,9 @@
 package io.tamada.pg.server;
 
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;

@@ -1,9 +1,9 @@
 package io.tamada.pg.server;
 
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.SessionOptions;

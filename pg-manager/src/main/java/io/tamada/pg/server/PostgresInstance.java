@@ -1,7 +1,7 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.Credentials;
 import io.tamada.pg.hba.InitialRules;
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;

@@ -1,7 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.Credentials;
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.process.ScratchDirectory;
 import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.Pgpass;

@@ -1,7 +1,7 @@
 package io.tamada.pg.settings;
 
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.tamada.pg.sql;
 
-import io.tamada.pg.Credentials;
+import io.tamada.pg.internal.Credentials;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

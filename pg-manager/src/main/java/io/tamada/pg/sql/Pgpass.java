@@ -1,8 +1,8 @@
 package io.tamada.pg.sql;
 
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.Credentials;
-import io.tamada.pg.Secret;
+import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.internal.Secret;
 import io.tamada.pg.process.Mounts;
 import java.io.IOException;
 import java.io.RandomAccessFile;

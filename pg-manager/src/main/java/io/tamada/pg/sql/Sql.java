@@ -1,8 +1,8 @@
 package io.tamada.pg.sql;
 
 import io.tamada.dcs.tls.TlsFailures;
-import io.tamada.ha.model.Errors;
-import io.tamada.pg.Credentials;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.process.DriverLogin;
 import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.process.UnixSocketFactory;

@@ -1,10 +1,10 @@
 package io.tamada.pg.storage;
 
 import io.tamada.ha.model.ControlData;
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;

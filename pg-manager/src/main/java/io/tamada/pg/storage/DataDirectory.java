@@ -1,10 +1,10 @@
 package io.tamada.pg.storage;
 
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.PgVersion;

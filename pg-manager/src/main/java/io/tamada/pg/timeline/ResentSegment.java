@@ -1,9 +1,9 @@
 package io.tamada.pg.timeline;
 
-import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.WalSegment;
 import java.io.EOFException;

@@ -1,12 +1,12 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.ha.limits.PostgresVersions;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.upgrade.MemberCheck;
 import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.ha.upgrade.UpgradeRecord;
-import io.tamada.pg.Credentials;
 import io.tamada.pg.archive.Delivery;
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.process.DetachedLauncher;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;

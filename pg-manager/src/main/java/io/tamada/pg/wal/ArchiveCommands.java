@@ -1,6 +1,6 @@
 package io.tamada.pg.wal;
 
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.PostgresInstance;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.ha.time.SystemTime;
+import io.tamada.pg.guard.internal.GuardFile;
 import io.tamada.pg.process.RuntimeFiles;
 import java.io.IOException;
 import java.nio.file.Files;

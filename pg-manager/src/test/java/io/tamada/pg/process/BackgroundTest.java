@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
-import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.internal.ManualTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.tamada.pg.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

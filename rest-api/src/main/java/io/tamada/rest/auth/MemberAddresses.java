@@ -1,6 +1,6 @@
 package io.tamada.rest.auth;
 
-import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.internal.UrlHost;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import java.net.InetAddress;

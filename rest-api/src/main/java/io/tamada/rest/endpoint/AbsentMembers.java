@@ -1,6 +1,6 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.health.HealthFacts;
+import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.ha.HaEvent;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;

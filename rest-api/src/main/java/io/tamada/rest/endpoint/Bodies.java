@@ -2,7 +2,7 @@ package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.util.Map;

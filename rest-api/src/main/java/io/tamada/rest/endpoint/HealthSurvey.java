@@ -1,10 +1,10 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.health.Claim;
 import io.tamada.dcs.health.ClusterHealth;
-import io.tamada.dcs.health.FailoverTime;
-import io.tamada.dcs.health.HealthFacts;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.health.internal.Claim;
+import io.tamada.dcs.health.internal.FailoverTime;
+import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.StoreServers;

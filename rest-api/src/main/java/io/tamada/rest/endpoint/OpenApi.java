@@ -1,7 +1,7 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.rest.ProductVersion;
 import io.tamada.rest.auth.Authorization.Guard;
+import io.tamada.rest.internal.ProductVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

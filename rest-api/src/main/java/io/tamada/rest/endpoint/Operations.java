@@ -1,6 +1,6 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.rest.http.MemoryPool;

@@ -6,7 +6,7 @@ import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SlotDefinition;
-import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.tamada.rest.endpoint;
 
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.RestartFilter;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.limits.SwitchoverWait;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;

@@ -1,6 +1,6 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
@@ -8,8 +8,8 @@ import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
-import io.tamada.ha.model.Sites;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Sites;
+import io.tamada.ha.model.internal.Values;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;

@@ -1,7 +1,7 @@
 package io.tamada.rest.format;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.HaEvent;
 import java.util.LinkedHashMap;
 import java.util.Map;

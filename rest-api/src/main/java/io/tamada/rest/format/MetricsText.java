@@ -12,7 +12,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Metric;
 import io.tamada.ha.model.PostgresState;
-import io.tamada.rest.ProductVersion;
+import io.tamada.rest.internal.ProductVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.tamada.rest.format;
 
-import io.tamada.dcs.Timestamps;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.dcs.peer.UpgradeIdentifiers;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.Alarm;
@@ -14,7 +14,7 @@ import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.WalSender;
 import io.tamada.rest.HostProgram;
-import io.tamada.rest.ProductVersion;
+import io.tamada.rest.internal.ProductVersion;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tamada.rest.format;
 
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

@@ -1,6 +1,6 @@
 package io.tamada.rest.http;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;
 import java.io.OutputStream;

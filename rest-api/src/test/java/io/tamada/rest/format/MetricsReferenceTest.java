@@ -3,7 +3,7 @@ package io.tamada.rest.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.health.ClusterHealth;
-import io.tamada.dcs.health.HealthFacts;
+import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Lsn;

@@ -2,7 +2,7 @@ package io.tamada.rest.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.internal.ManualTime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

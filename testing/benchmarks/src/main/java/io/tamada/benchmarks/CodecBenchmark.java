@@ -1,7 +1,7 @@
 package io.tamada.benchmarks;
 
-import io.tamada.dcs.ClusterCodec;
 import io.tamada.dcs.KeyValueStore;
+import io.tamada.dcs.codec.ClusterCodec;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;

@@ -12,13 +12,13 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.testkit.Eventually;
 import io.tamada.testkit.FakePostgres;
 import io.tamada.testkit.FakeReplication;
-import io.tamada.testkit.InMemoryStore;
-import io.tamada.testkit.NoPeers;
-import io.tamada.testkit.StoreNetwork;
-import io.tamada.testkit.Waiter;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.InMemoryStore;
+import io.tamada.testkit.internal.NoPeers;
+import io.tamada.testkit.internal.StoreNetwork;
+import io.tamada.testkit.internal.Waiter;
 import java.time.Duration;
 import java.util.List;
 

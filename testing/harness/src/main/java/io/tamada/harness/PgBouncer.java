@@ -1,6 +1,6 @@
 package io.tamada.harness;
 
-import io.tamada.testkit.FreePorts;
+import io.tamada.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.tamada.harness;
 
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

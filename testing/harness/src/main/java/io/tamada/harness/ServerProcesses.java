@@ -1,7 +1,7 @@
 package io.tamada.harness;
 
 import io.tamada.pg.process.OsProcess;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.tamada.simulator;
 
-import io.tamada.dcs.ClusterDecoder;
 import io.tamada.dcs.KeyValueDcs;
+import io.tamada.dcs.codec.ClusterDecoder;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberSettings;

@@ -2,7 +2,7 @@ package io.tamada.simulator;
 
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.PostgresControl;
-import io.tamada.ha.port.RelayedPostgres;
+import io.tamada.ha.port.internal.RelayedPostgres;
 import io.tamada.simulator.world.PostgresPort;
 import io.tamada.simulator.world.RestoreCommand.Safeguard;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.election.Obstacles;
 import io.tamada.ha.port.PostgresControl;
-import io.tamada.ha.port.RelayedPostgres;
+import io.tamada.ha.port.internal.RelayedPostgres;
 import io.tamada.ha.time.Deadline;
 import java.util.Collections;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.RelayedPostgres;
+import io.tamada.ha.port.internal.RelayedPostgres;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

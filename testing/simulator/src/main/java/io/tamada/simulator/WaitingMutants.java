@@ -4,7 +4,7 @@ import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.port.PostgresControl;
-import io.tamada.ha.port.RelayedPostgres;
+import io.tamada.ha.port.internal.RelayedPostgres;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

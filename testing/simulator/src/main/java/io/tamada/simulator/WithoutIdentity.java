@@ -5,9 +5,9 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.RelayedPostgres;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.port.internal.RelayedPostgres;
 import java.util.function.Function;
 
 /// Members that, like Patroni, neither identify their promotions nor skip timeline numbers.

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.port.PostgresControl;
-import io.tamada.ha.port.RelayedPostgres;
+import io.tamada.ha.port.internal.RelayedPostgres;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.world.Branch;
 import java.time.Duration;

@@ -3,13 +3,13 @@ package io.tamada.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.ObservationCodec;
-import io.tamada.ha.RecordedDecision;
+import io.tamada.dcs.codec.ObservationCodec;
+import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.policy.HaPolicy;
 import io.tamada.simulator.world.AgentProcess;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.Story;
-import io.tamada.testkit.JournalReplay;
+import io.tamada.testkit.internal.JournalReplay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

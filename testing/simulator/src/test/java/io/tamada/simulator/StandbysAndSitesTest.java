@@ -3,8 +3,8 @@ package io.tamada.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.internal.Sites;
 import io.tamada.simulator.fault.Fault;
 import java.time.Duration;
 import java.util.List;

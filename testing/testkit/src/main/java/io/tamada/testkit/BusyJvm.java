@@ -1,5 +1,6 @@
 package io.tamada.testkit;
 
+import io.tamada.testkit.internal.Eventually;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;

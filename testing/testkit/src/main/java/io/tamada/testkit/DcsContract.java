@@ -1,6 +1,6 @@
 package io.tamada.testkit;
 
-import static io.tamada.testkit.LeaseAssertions.assertBeforeExpiry;
+import static io.tamada.testkit.internal.LeaseAssertions.assertBeforeExpiry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -36,6 +36,7 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
+import io.tamada.testkit.internal.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -18,6 +18,8 @@ import io.tamada.ha.model.Versioned;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.TcpProxy;
 import io.tamada.testkit.server.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;

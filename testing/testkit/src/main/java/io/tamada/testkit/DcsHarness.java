@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.testkit.internal.Eventually;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,7 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.testkit.internal.Waiter;
 import io.tamada.testkit.server.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;

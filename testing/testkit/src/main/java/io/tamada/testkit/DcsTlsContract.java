@@ -6,6 +6,7 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

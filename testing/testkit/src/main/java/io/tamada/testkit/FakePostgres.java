@@ -14,6 +14,7 @@ import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
+import io.tamada.testkit.internal.Waiter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

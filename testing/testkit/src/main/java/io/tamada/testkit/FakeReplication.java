@@ -1,12 +1,14 @@
 package io.tamada.testkit;
 
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.testkit.internal.InMemoryStore;
+import io.tamada.testkit.internal.Waiter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

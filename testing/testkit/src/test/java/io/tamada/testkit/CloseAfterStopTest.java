@@ -9,6 +9,11 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.InMemoryStore;
+import io.tamada.testkit.internal.NoPeers;
+import io.tamada.testkit.internal.StoreNetwork;
+import io.tamada.testkit.internal.Waiter;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -3,6 +3,7 @@ package io.tamada.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.policy.HaPolicy;
+import io.tamada.testkit.internal.JournalReplay;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

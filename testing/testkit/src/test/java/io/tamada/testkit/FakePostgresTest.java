@@ -2,8 +2,8 @@ package io.tamada.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.dcs.LeaseKeeper;
 import io.tamada.ha.dcs.LeaseRequest;
+import io.tamada.ha.dcs.internal.LeaseKeeper;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.StandbyCluster;
@@ -15,6 +15,9 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
+import io.tamada.testkit.internal.InMemoryStore;
+import io.tamada.testkit.internal.ManualTime;
+import io.tamada.testkit.internal.StoreNetwork;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

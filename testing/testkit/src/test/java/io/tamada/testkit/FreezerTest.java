@@ -2,6 +2,8 @@ package io.tamada.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.Freezer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dcs.HttpLine;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
+import io.tamada.testkit.internal.Mutations;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

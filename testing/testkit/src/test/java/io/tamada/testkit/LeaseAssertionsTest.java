@@ -3,6 +3,8 @@ package io.tamada.testkit;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.ha.time.Deadline;
+import io.tamada.testkit.internal.LeaseAssertions;
+import io.tamada.testkit.internal.ManualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;

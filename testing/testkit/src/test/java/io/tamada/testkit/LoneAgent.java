@@ -5,6 +5,10 @@ import io.tamada.ha.HaAgentBuilder;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.testkit.internal.InMemoryStore;
+import io.tamada.testkit.internal.NoPeers;
+import io.tamada.testkit.internal.StoreNetwork;
+import io.tamada.testkit.internal.Waiter;
 import java.time.Duration;
 
 /// An agent with a store and a server of its own, and nobody else.

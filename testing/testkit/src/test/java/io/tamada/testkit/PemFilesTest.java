@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.dcs.tls.PemFiles;
 import io.tamada.dcs.tls.TlsManagers;
+import io.tamada.testkit.internal.Mutations;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import io.tamada.harness.Daemon;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Host;
 import io.tamada.harness.JsonTree;
-import io.tamada.testkit.FreePorts;
+import io.tamada.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

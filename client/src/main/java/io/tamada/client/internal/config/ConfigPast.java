@@ -5,7 +5,7 @@ import io.tamada.client.ConfigRevision;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.MemberApi;
 import io.tamada.client.internal.RestReply;
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;

@@ -1,7 +1,7 @@
 package io.tamada.client.internal.config;
 
 import io.tamada.client.internal.RestReply;
-import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.internal.UrlHost;
 import io.tamada.ha.model.MemberStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;

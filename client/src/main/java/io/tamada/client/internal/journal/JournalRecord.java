@@ -2,7 +2,7 @@ package io.tamada.client.internal.journal;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.policy.Rule;
 import java.time.Instant;
 import java.util.ArrayList;

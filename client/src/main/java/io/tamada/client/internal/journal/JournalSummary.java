@@ -1,6 +1,6 @@
 package io.tamada.client.internal.journal;
 
-import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.policy.Rule;

@@ -1,6 +1,6 @@
 package io.tamada.dcs.raft.wire;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import java.io.EOFException;
 import java.io.IOException;

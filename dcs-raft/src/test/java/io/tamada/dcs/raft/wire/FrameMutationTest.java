@@ -3,7 +3,7 @@ package io.tamada.dcs.raft.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
-import io.tamada.testkit.Mutations;
+import io.tamada.testkit.internal.Mutations;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;

@@ -2,8 +2,8 @@ package io.tamada.dcs.raft.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.FreePorts;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

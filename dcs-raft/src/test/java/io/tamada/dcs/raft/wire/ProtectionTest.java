@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.testkit.Certificates;
-import io.tamada.testkit.FreePorts;
+import io.tamada.testkit.internal.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -3,7 +3,7 @@ package io.tamada.dcs.raft.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.testkit.FreePorts;
+import io.tamada.testkit.internal.FreePorts;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

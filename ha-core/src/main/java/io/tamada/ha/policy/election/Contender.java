@@ -5,7 +5,7 @@ import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PeerAnswer.Answered;
-import io.tamada.ha.model.WalHistory;
+import io.tamada.ha.model.internal.WalHistory;
 import java.util.List;
 
 /// A member that has reported its WAL position for a [Ballot]. The local member is one too.

@@ -1,7 +1,7 @@
 package io.tamada.ha.policy.election;
 
-import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SyncState;
 import java.util.List;

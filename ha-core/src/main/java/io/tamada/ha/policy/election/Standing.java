@@ -1,6 +1,6 @@
 package io.tamada.ha.policy.election;
 
-import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.MemberName;
 
 /// Describes a peer for the log and the journal. It decides nothing.

@@ -1,7 +1,7 @@
 package io.tamada.ha.policy.election;
 
-import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import org.jspecify.annotations.Nullable;

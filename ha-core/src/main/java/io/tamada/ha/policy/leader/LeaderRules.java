@@ -5,7 +5,7 @@ import static io.tamada.ha.policy.leader.SteppingDown.Why.FAILED_POSTGRES;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.Precondition;
-import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LocalPostgres;

@@ -1,6 +1,6 @@
 package io.tamada.ha.policy.leader;
 
-import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LocalPostgres;

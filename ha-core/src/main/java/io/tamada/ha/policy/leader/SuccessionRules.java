@@ -1,7 +1,7 @@
 package io.tamada.ha.policy.leader;
 
-import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;

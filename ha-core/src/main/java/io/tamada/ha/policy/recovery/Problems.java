@@ -11,7 +11,7 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.TaskView;

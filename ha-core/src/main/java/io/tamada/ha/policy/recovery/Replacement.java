@@ -1,6 +1,6 @@
 package io.tamada.ha.policy.recovery;
 
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.Observation;
 
 /// The advice to replace this member's data. It is given only for data that is known to be

@@ -8,7 +8,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
-import io.tamada.ha.model.Values;
+import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;

@@ -7,7 +7,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
-import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.port.SlotPlan;

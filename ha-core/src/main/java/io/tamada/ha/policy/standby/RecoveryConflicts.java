@@ -1,6 +1,6 @@
 package io.tamada.ha.policy.standby;
 
-import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberStatus;

@@ -1,15 +1,15 @@
 package io.tamada.ha.policy.standby;
 
-import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.Sites;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.election.Timelines;
 import java.util.HashSet;

@@ -7,7 +7,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotFacts;
-import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;

@@ -1,6 +1,6 @@
 package io.tamada.simulator.fault;
 
-import io.tamada.dcs.ClusterCodec;
+import io.tamada.dcs.codec.ClusterCodec;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.dcs.DcsEntry;

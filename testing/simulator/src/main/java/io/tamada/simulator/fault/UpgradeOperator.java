@@ -1,6 +1,6 @@
 package io.tamada.simulator.fault;
 
-import io.tamada.dcs.ClusterCodec;
+import io.tamada.dcs.codec.ClusterCodec;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.upgrade.DataOffer;

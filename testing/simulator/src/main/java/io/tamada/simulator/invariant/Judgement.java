@@ -1,6 +1,6 @@
 package io.tamada.simulator.invariant;
 
-import io.tamada.dcs.ClusterCodec;
+import io.tamada.dcs.codec.ClusterCodec;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;

@@ -1,9 +1,9 @@
 package io.tamada.simulator.sweep;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.health.Claim;
-import io.tamada.dcs.health.HealthFacts;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.health.internal.Claim;
+import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;

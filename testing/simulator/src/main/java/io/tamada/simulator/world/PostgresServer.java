@@ -2,8 +2,8 @@ package io.tamada.simulator.world;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.simulator.baton.Reply;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

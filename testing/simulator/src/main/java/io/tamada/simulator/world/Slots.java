@@ -3,7 +3,7 @@ package io.tamada.simulator.world;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SlotFacts;
-import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.port.SlotPlan;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,9 +3,9 @@ package io.tamada.simulator.baton;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.DistributedConfigStore;
-import io.tamada.ha.dcs.LeaseKeeper;
 import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
+import io.tamada.ha.dcs.internal.LeaseKeeper;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.Deadline;
 import java.lang.reflect.Proxy;

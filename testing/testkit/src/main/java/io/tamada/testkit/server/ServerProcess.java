@@ -1,7 +1,7 @@
 package io.tamada.testkit.server;
 
-import io.tamada.testkit.Eventually;
-import io.tamada.testkit.Freezer;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.Freezer;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -151,7 +151,7 @@ public abstract class ServerProcess implements AutoCloseable {
     /// with a message if there is none.
     ///
     /// @param server the name to pass to `dev/servers/install`
-    static Path program(String server, String name) {
+    protected static Path program(String server, String name) {
         String unpacked = System.getenv("TAMADA_SERVERS");
         Stream<Path> folders =
                 Stream.concat(

@@ -5,7 +5,7 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Member;
 import io.tamada.harness.Workload;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import io.tamada.tools.EtcdStore;
 import io.tamada.tools.chaos.cluster.Clients;
 import io.tamada.tools.chaos.cluster.Hooks;

@@ -1,7 +1,7 @@
 package io.tamada.tools.chaos;
 
 import io.tamada.ctl.chaos.ChaosWriter;
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.tools.Flags;
 import io.tamada.tools.Screen;

@@ -1,10 +1,10 @@
 package io.tamada.tools.chaos;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.JsonTree;
 import io.tamada.harness.Shell;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import io.tamada.tools.StepFailed;
 import io.tamada.tools.chaos.cluster.Lab;
 import io.tamada.tools.chaos.cluster.Machine;

@@ -1,9 +1,9 @@
 package io.tamada.tools.chaos;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.policy.Rule;
 import io.tamada.harness.Cluster;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import io.tamada.tools.chaos.cluster.Lab;
 import io.tamada.tools.chaos.cluster.Logs;
 import io.tamada.tools.chaos.cluster.Machine;

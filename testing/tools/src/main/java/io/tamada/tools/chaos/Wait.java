@@ -1,6 +1,6 @@
 package io.tamada.tools.chaos;
 
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 

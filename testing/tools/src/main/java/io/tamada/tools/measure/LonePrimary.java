@@ -6,7 +6,7 @@ import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Host;
 import io.tamada.harness.Member;
-import io.tamada.testkit.TcpProxy;
+import io.tamada.testkit.internal.TcpProxy;
 import io.tamada.tools.EtcdStore;
 import io.tamada.tools.Screen;
 import io.tamada.tools.Signals;

@@ -7,7 +7,7 @@ import io.tamada.harness.Dcs;
 import io.tamada.harness.Host;
 import io.tamada.harness.Member;
 import io.tamada.harness.Timings;
-import io.tamada.testkit.server.EtcdServer;
+import io.tamada.testkit.internal.EtcdServer;
 import io.tamada.tools.EtcdStore;
 import io.tamada.tools.Screen;
 import io.tamada.tools.Signals;

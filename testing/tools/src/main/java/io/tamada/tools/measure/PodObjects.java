@@ -1,6 +1,6 @@
 package io.tamada.tools.measure;
 
-import io.tamada.testkit.KubernetesServer;
+import io.tamada.testkit.internal.KubernetesServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.JsonTree;
 import io.tamada.harness.Member;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import io.tamada.tools.chaos.Arena;
 import io.tamada.tools.chaos.Check;
 import io.tamada.tools.chaos.Round;

@@ -1,7 +1,7 @@
 package io.tamada.tools.chaos.checks;
 
 import io.tamada.harness.Member;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import io.tamada.tools.StepFailed;
 import io.tamada.tools.chaos.Arena;
 import io.tamada.tools.chaos.Check;

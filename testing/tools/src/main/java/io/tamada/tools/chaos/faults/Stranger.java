@@ -6,7 +6,7 @@ import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
 import io.tamada.harness.Sql;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import io.tamada.tools.chaos.Arena;
 import io.tamada.tools.chaos.Fault;
 import io.tamada.tools.chaos.Strike;

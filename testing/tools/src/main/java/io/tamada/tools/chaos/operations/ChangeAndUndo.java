@@ -3,7 +3,7 @@ package io.tamada.tools.chaos.operations;
 import io.tamada.ha.policy.Rule;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
-import io.tamada.testkit.Eventually;
+import io.tamada.testkit.internal.Eventually;
 import io.tamada.tools.chaos.Operation;
 import io.tamada.tools.chaos.Operator;
 import io.tamada.tools.chaos.Round;

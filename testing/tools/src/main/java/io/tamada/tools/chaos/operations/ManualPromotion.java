@@ -1,6 +1,6 @@
 package io.tamada.tools.chaos.operations;
 
-import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.policy.Rule;
 import io.tamada.tools.chaos.Operation;
 import io.tamada.tools.chaos.Round;

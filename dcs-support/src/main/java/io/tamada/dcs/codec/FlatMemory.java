@@ -1,0 +1,80 @@
+package io.tamada.dcs.codec;
+
+import io.tamada.ha.policy.Memory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Converts the policy's memory in the journals of formats 1 and 2, which is one flat object, to
+/// one object per concern.
+final class FlatMemory {
+
+    private static final List<String> CONCERNS =
+            List.of(
+                    "agent",
+                    "waits",
+                    "requests",
+                    "cluster",
+                    "bootstrap",
+                    "start",
+                    "standby",
+                    "election",
+                    "lease",
+                    "failsafeList",
+                    "leader",
+                    "replication");
+
+    /// The components that had another name, by their present one.
+    private static final Map<String, String> EARLIER_NAMES =
+            Map.ofEntries(
+                    Map.entry("waiting", "waitingSinceNanos"),
+                    Map.entry("stopping", "stoppingSinceNanos"),
+                    Map.entry("unsettled", "unsettledSinceNanos"),
+                    Map.entry("nameTaken", "nameTakenNanos"),
+                    Map.entry("phase", "bootstrap"),
+                    Map.entry("failedNanos", "startFailedNanos"),
+                    Map.entry("timeout", "startTimeout"),
+                    Map.entry("sinceNanos", "backoffSinceNanos"),
+                    Map.entry("trustedNanos", "leaseTrustedNanos"),
+                    Map.entry("doubtedNanos", "leaseDoubtedNanos"),
+                    Map.entry("askedNanos", "consentAskedNanos"));
+
+    private FlatMemory() {}
+
+    /// Returns the observation with its memory in the present form.
+    static Object converted(Object observation, RecordTree codec) {
+        if (!(observation instanceof Map<?, ?> seen)
+                || !(seen.get("memory") instanceof Map<?, ?> flat)
+                || !(flat.get("bootstrap") instanceof String)) {
+            return observation;
+        }
+        // Each concern reads its own components from the same object, and ignores the others.
+        Map<Object, @Nullable Object> all = new HashMap<>();
+        Map<?, ?> empty =
+                (Map<?, ?>) Objects.requireNonNull(codec.write(Memory.EMPTY, Memory.class));
+        CONCERNS.forEach(
+                concern -> all.putAll((Map<?, ?>) Objects.requireNonNull(empty.get(concern))));
+        all.putAll(flat);
+        EARLIER_NAMES.forEach((name, earlier) -> all.put(name, flat.get(earlier)));
+        // In these formats, the state of the rewind also said that a start was owed.
+        all.put(
+                "owed",
+                flat.get("rewind") instanceof Map<?, ?> rewind
+                        && List.of("Check", "Needed", "Rewound")
+                                .contains(String.valueOf(rewind.get("@"))));
+        if (flat.get("lastPosition") != null) {
+            Map<String, @Nullable Object> wal = new HashMap<>();
+            wal.put("position", flat.get("lastPosition"));
+            wal.put("compared", flat.get("previousPosition") != null);
+            wal.put("movedNanos", flat.get("walMovedNanos"));
+            all.put("wal", wal);
+        }
+        Map<Object, @Nullable Object> memory = new HashMap<>(flat);
+        CONCERNS.forEach(concern -> memory.put(concern, all));
+        Map<Object, @Nullable Object> result = new HashMap<>(seen);
+        result.put("memory", memory);
+        return result;
+    }
+}

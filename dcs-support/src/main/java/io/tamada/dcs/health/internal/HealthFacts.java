@@ -1,0 +1,201 @@
+package io.tamada.dcs.health.internal;
+
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.health.Objection;
+import io.tamada.ha.health.internal.Eligibility;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.internal.SlotNames;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What is known about a cluster at one moment.
+///
+/// @param cluster the cluster name, for the suggested commands
+/// @param view the last state read from the DCS
+/// @param dcsReachable false if that state may be outdated
+/// @param reports what the members say about themselves; a key in the DCS outlives its member
+public record HealthFacts(
+        String cluster,
+        ClusterView view,
+        ClusterSettings settings,
+        boolean dcsReachable,
+        Map<MemberName, MemberReport> reports) {
+
+    /// The path at which a standby probes its server before it responds.
+    public static final String FRESH = "patroni";
+
+    /// With these alarms, a server that does not answer its agent still serves its clients.
+    private static final List<AlarmCode> ONLY_THE_AGENT_IS_LOCKED_OUT =
+            List.of(
+                    AlarmCode.LOGIN_REFUSED,
+                    AlarmCode.NO_FREE_CONNECTION,
+                    AlarmCode.OVERLOADED,
+                    AlarmCode.MONITORING_FAILS);
+
+    public HealthFacts {
+        reports = Map.copyOf(reports);
+    }
+
+    /// Collects the members' reports. It asks for the result of their last HA cycle, which costs
+    /// them nothing, and for a new probe only where an old position would look like lag.
+    ///
+    /// @param ask sends `GET` for a path to the members concurrently, and returns the reports in
+    ///   the same order
+    public static HealthFacts collect(
+            String cluster,
+            ClusterView view,
+            ClusterSettings settings,
+            boolean dcsReachable,
+            BiFunction<List<MemberStatus>, String, List<MemberReport>> ask) {
+        List<MemberStatus> members = new ArrayList<>(view.members().values());
+        if (view.isLeaderless()) {
+            // A primary that runs by failsafe consent has no key any more.
+            view.failsafe()
+                    .value()
+                    .members()
+                    .forEach((name, url) -> {
+                        if (view.member(name) == null) {
+                            members.add(MemberStatus.builder(name).apiUrl(url).build());
+                        }
+                    });
+        }
+        Map<MemberName, MemberReport> reports = new HashMap<>();
+        List<MemberReport> last = ask.apply(members, "health");
+        List<MemberStatus> behind = new ArrayList<>();
+        for (int i = 0; i < members.size(); i++) {
+            MemberName name = members.get(i).name();
+            reports.put(name, last.get(i));
+            if (!view.leader().isHeldBy(name)
+                    && lag(view, settings, name, last.get(i).answer()) != null) {
+                behind.add(members.get(i));
+            }
+        }
+        List<MemberReport> fresh = ask.apply(behind, FRESH);
+        for (int i = 0; i < behind.size(); i++) {
+            if (fresh.get(i).problem() == null) {
+                reports.put(behind.get(i).name(), fresh.get(i));
+            }
+        }
+        // A DCS that only the caller can use is of no use to the cluster.
+        List<MemberReport> responding =
+                reports.values().stream().filter(report -> report.problem() == null).toList();
+        boolean usable =
+                responding.isEmpty() || responding.stream().anyMatch(MemberReport::reachesDcs);
+        return new HealthFacts(cluster, view, settings, dcsReachable && usable, reports);
+    }
+
+    /// Measures a member against all WAL of the leader, whether or not it holds commits.
+    static @Nullable Objection lag(
+            ClusterView view, ClusterSettings settings, MemberName name, PeerAnswer answer) {
+        return Eligibility.of(view, settings)
+                .toReplace(
+                        view.status().optime(),
+                        settings.maximumLagOnFailover(),
+                        0,
+                        view.status().lineage())
+                .first(name, answer, Set.of(Objection.Reason.LAG));
+    }
+
+    /// Returns the rules of an election, for the members as they report themselves.
+    public Eligibility eligibility() {
+        return Eligibility.of(view.toBuilder().members(members()).build(), settings);
+    }
+
+    public MemberReport report(MemberName name) {
+        return reports.getOrDefault(name, MemberReport.unreachable("not queried"));
+    }
+
+    /// Returns the members of the view, with the tags and the replication state of this moment.
+    List<MemberStatus> members() {
+        return view.members().values().stream().map(this::current).toList();
+    }
+
+    /// The sender knows the replication state of a member whose agent is down, and of Patroni
+    /// before 3.1.
+    private MemberStatus current(MemberStatus member) {
+        MemberReport report = report(member.name());
+        boolean sentTo = reports.values().stream().anyMatch(r -> r.sendsTo(member.name()));
+        String own = report.replicationState();
+        return member.toBuilder()
+                .replicationState(own == null && sentTo ? "streaming" : own)
+                .tags(report.problem() == null ? report.tags() : member.tags())
+                .build();
+    }
+
+    List<Alarm> alarms(MemberStatus member) {
+        MemberReport report = report(member.name());
+        return report.problem() == null ? report.alarms() : member.alarms();
+    }
+
+    /// Returns the members that run as a primary or standby leader, whatever the leader key says.
+    List<MemberName> leading() {
+        return reports.keySet().stream().filter(name -> leads(report(name))).sorted().toList();
+    }
+
+    private static boolean leads(MemberReport report) {
+        return (report.has(MemberRole.PRIMARY) || report.has(MemberRole.STANDBY_LEADER))
+                && (isRunning(report)
+                        || report.alarms().stream()
+                                .anyMatch(a ->
+                                        ONLY_THE_AGENT_IS_LOCKED_OUT.stream().anyMatch(a::is)));
+    }
+
+    static boolean isRunning(MemberReport report) {
+        return report.state().equals(PostgresState.RUNNING.text());
+    }
+
+    /// Returns the member that serves as the leader; null if none does. That is the holder of the
+    /// leader key, unless the key is free or may be outdated.
+    public @Nullable MemberName serving() {
+        List<MemberName> leading = leading();
+        MemberName holder = view.leaderName();
+        if (holder != null && leading.contains(holder)) {
+            return holder;
+        }
+        return (holder != null && dcsReachable) || leading.isEmpty() ? null : leading.getFirst();
+    }
+
+    public List<MemberName> inFailsafe() {
+        return reports.keySet().stream()
+                .filter(name -> report(name).flag("failsafe_mode_is_active"))
+                .sorted()
+                .toList();
+    }
+
+    /// Returns the members that have left the DCS and still have slots. The DCS has only the names
+    /// of the slots, which stand in for the names that no member remembers.
+    public List<String> missing() {
+        Map<String, String> bySlot = new TreeMap<>();
+        view.status().retainSlots().forEach(slot -> bySlot.put(slot, slot));
+        Stream<MemberName> remembered =
+                reports.values().stream().flatMap(MemberReport::absentMembers);
+        remembered
+                .filter(name -> hasSlot(view, settings, name))
+                .forEach(name -> bySlot.put(SlotNames.of(name), name.value()));
+        view.members().keySet().forEach(name -> bySlot.remove(SlotNames.of(name)));
+        return List.copyOf(bySlot.values());
+    }
+
+    /// Whether the cluster keeps a slot for a member that is absent.
+    public static boolean hasSlot(ClusterView view, ClusterSettings settings, MemberName member) {
+        String slot = SlotNames.of(member);
+        return view.status().retainSlots().contains(slot)
+                || settings.permanentSlots().get(slot) instanceof SlotDefinition.Physical;
+    }
+}

@@ -1,0 +1,183 @@
+package io.tamada.dcs.health.internal;
+
+import io.tamada.dcs.health.ClusterHealth;
+import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.dcs.peer.Rehearsal;
+import io.tamada.dcs.peer.Rehearsal.Route;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The rehearsals that the members report. A failure counts only if its target is seen to run;
+/// otherwise that is the reason.
+public final class RehearsedRoutes {
+    public static final AlarmCode REQUEST_FAILS = AlarmCode.critical("peer_request_failed");
+    public static final AlarmCode ADDRESS_UNUSABLE = AlarmCode.critical("connect_address_unusable");
+    static final AlarmCode REWIND_REFUSED = AlarmCode.warning("rewind_login_refused");
+
+    record Entry(MemberName from, MemberName to, Route route, Rehearsal outcome) {
+        AlarmCode code() {
+            if (!route.isLogin()) {
+                return REQUEST_FAILS;
+            }
+            if (outcome.result() != Rehearsal.Result.REFUSED) {
+                return ADDRESS_UNUSABLE;
+            }
+            return route == Route.REWIND ? REWIND_REFUSED : AlarmCode.REPLICATION_LOGIN_REFUSED;
+        }
+
+        String sentence() {
+            String action =
+                    switch (route) {
+                        case STATUS -> "ask " + to + " for its WAL position";
+                        case FAILSAFE -> "ask " + to + " for its vote or its failsafe consent";
+                        case REPLICATION -> "open a replication connection to " + to;
+                        case REWIND -> "log in to " + to + " for pg_rewind";
+                    };
+            return from + " cannot " + action + ": " + outcome.error();
+        }
+    }
+
+    private final HealthFacts facts;
+    private final List<Entry> failed = new ArrayList<>();
+    private final List<Entry> pending = new ArrayList<>();
+
+    /// The successes from before the last reload of their target.
+    private final List<Entry> outdated = new ArrayList<>();
+
+    /// The members that report no rehearsals.
+    private final List<MemberName> unobserved = new ArrayList<>();
+
+    public RehearsedRoutes(HealthFacts facts) {
+        this.facts = facts;
+        Set<MemberName> members = facts.view().members().keySet();
+        for (MemberName from : members) {
+            if (facts.report(from).observed(MemberObservations.REHEARSALS)
+                    instanceof Map<?, ?> all) {
+                members.stream()
+                        .filter(to -> !to.equals(from) && facts.report(to).problem() == null)
+                        .forEach(to -> read(from, to, all.get(to.value())));
+            } else {
+                unobserved.add(from);
+            }
+        }
+    }
+
+    private void read(MemberName from, MemberName to, @Nullable Object document) {
+        if (!(document instanceof Map<?, ?> routes)) {
+            pending.add(new Entry(from, to, Route.STATUS, Rehearsal.PENDING));
+            return;
+        }
+        for (Route route : Route.values()) {
+            if (routes.get(route.code()) instanceof Map<?, ?> fields) {
+                Entry entry = new Entry(from, to, route, Rehearsal.parse(fields));
+                if (entry.outcome().hasFailed()
+                        && (!route.isLogin() || HealthFacts.isRunning(facts.report(to)))) {
+                    failed.add(entry);
+                } else if (entry.outcome().result() != Rehearsal.Result.OK) {
+                    pending.add(entry);
+                } else if (fields.get(MemberObservations.CONFIGURED_AT) instanceof String tried
+                        && !tried.equals(
+                                facts.report(to).observed(MemberObservations.CONFIGURED_AT))) {
+                    outdated.add(entry);
+                }
+            }
+        }
+    }
+
+    public boolean fails(MemberName from, MemberName to, Route route) {
+        return failed.stream()
+                .anyMatch(e -> e.from().equals(from) && e.to().equals(to) && e.route() == route);
+    }
+
+    /// Whether a member has yet to try a request that it would send to another standby.
+    public boolean awaitsRequests(MemberName from) {
+        return pending.stream()
+                .anyMatch(e ->
+                        e.from().equals(from)
+                                && !e.route().isLogin()
+                                && !facts.view().leader().isHeldBy(e.to())
+                                && !fails(from, e.to(), Route.STATUS));
+    }
+
+    Claim claim() {
+        String id = "failover_rehearsed";
+        if (!failed.isEmpty()) {
+            return new Claim(id, false, failed.getFirst().sentence());
+        }
+        if (!unobserved.isEmpty()) {
+            return new Claim(id, null, unobserved.getFirst() + " reports no rehearsals");
+        }
+        if (!pending.isEmpty() || !outdated.isEmpty()) {
+            Entry first = (pending.isEmpty() ? outdated : pending).getFirst();
+            return new Claim(
+                    id,
+                    null,
+                    "%s has no current result for %s with %s"
+                            .formatted(first.from(), first.route().code(), first.to()));
+        }
+        return new Claim(
+                id, true, "every member has tried its requests and logins with the others");
+    }
+
+    /// Returns one reason for each member and code, however many routes share the mistake.
+    List<ClusterHealth.Reason> reasons() {
+        Map<List<?>, ClusterHealth.Reason> found = new LinkedHashMap<>();
+        for (Entry entry : failed) {
+            MemberName culprit = culprit(entry);
+            found.putIfAbsent(
+                    List.of(culprit, entry.code()),
+                    new ClusterHealth.Reason(
+                            culprit.value(),
+                            entry.code().problem(entry.sentence(), remedy(entry)).since(null),
+                            false));
+        }
+        return List.copyOf(found.values());
+    }
+
+    /// One mistake breaks all routes of one member.
+    private MemberName culprit(Entry entry) {
+        long order = failuresOf(entry.from(), entry.code()) - failuresOf(entry.to(), entry.code());
+        if (order == 0 && fails(entry.to(), entry.from(), entry.route())) {
+            order = entry.from().compareTo(entry.to());
+        }
+        return order > 0 || (order == 0 && entry.outcome().result() == Rehearsal.Result.REFUSED)
+                ? entry.from()
+                : entry.to();
+    }
+
+    private long failuresOf(MemberName member, AlarmCode code) {
+        return failed.stream()
+                .filter(e ->
+                        e.code().equals(code) && (e.from().equals(member) || e.to().equals(member)))
+                .count();
+    }
+
+    private String remedy(Entry entry) {
+        Advice advice = new Advice(facts);
+        if (entry.code().equals(ADDRESS_UNUSABLE)) {
+            MemberStatus target = Objects.requireNonNull(facts.view().member(entry.to()));
+            return "check postgresql.connect_address (%s), postgresql.listen and the firewall of %s%s"
+                    .formatted(
+                            Objects.toString(target.connUrl(), "not set")
+                                    .replaceAll("^\\w+://(.*@)?|/.*", ""),
+                            entry.to(),
+                            advice.ifCutOff(entry.to()));
+        }
+        String check =
+                entry.route().isLogin()
+                        ? "correct postgresql.authentication.%s on %s, pg_hba on %s, or the role"
+                                .formatted(entry.route().code(), entry.from(), entry.to())
+                        : entry.outcome().result() == Rehearsal.Result.REFUSED
+                                ? "compare restapi.authentication, restapi.allowlist and the ctl section of both members"
+                                : "check restapi.connect_address, the TLS settings in restapi and ctl, and the firewalls of both members";
+        return check + ", then reload the agent";
+    }
+}

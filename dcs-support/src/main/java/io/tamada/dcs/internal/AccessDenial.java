@@ -1,0 +1,35 @@
+package io.tamada.dcs.internal;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Problem;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Tells a DCS that rejects this client from one that is unreachable. A backend records the outcome
+/// of each read here, and includes the result in its `problems()`. Thread-safe.
+public final class AccessDenial {
+
+    /// The DCS rejected the login, or the permission to read.
+    public static final AlarmCode CODE = AlarmCode.critical("dcs_access_denied");
+
+    private volatile @Nullable String error;
+
+    /// Starts without a denial.
+    public AccessDenial() {}
+
+    /// @param denial the error with which the DCS rejected the read; null for any other outcome
+    public void record(@Nullable String denial) {
+        error = denial;
+    }
+
+    /// Returns the problem if the last read was rejected.
+    public List<Problem> problems() {
+        String last = error;
+        return last == null
+                ? List.of()
+                : List.of(
+                        CODE.problem(
+                                "access to the DCS is denied: " + last,
+                                "check the credentials in the DCS section, and their permissions"));
+    }
+}

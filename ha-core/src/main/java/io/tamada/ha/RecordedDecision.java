@@ -1,9 +1,0 @@
-package io.tamada.ha;
-
-import io.tamada.ha.policy.Observation;
-
-/// A journal entry with the complete input of its decision, so that the decision can be replayed.
-///
-/// @param entry the entry; the first one if the decision was repeated
-/// @param seen the input of the policy
-public record RecordedDecision(JournalEntry entry, Observation seen) {}

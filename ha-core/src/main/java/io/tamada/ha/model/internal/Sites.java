@@ -1,0 +1,79 @@
+package io.tamada.ha.model.internal;
+
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The sites of a cluster, such as data centers. A site orders and filters candidates, and never
+/// makes a member eligible.
+///
+/// Where the DCS names a site, a record has the name `site/NAME`, which no member or slot can have.
+public final class Sites {
+    private static final String PREFIX = "site/";
+
+    private Sites() {}
+
+    /// Returns the candidate of a switchover to any member of a site.
+    public static MemberName anyIn(String site) {
+        return MemberName.of(PREFIX + site);
+    }
+
+    /// Returns the site that a candidate or an entry of [ClusterStatus#slots] stands for; null if
+    /// it is a member or a slot.
+    public static @Nullable String named(String name) {
+        return name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : null;
+    }
+
+    /// Returns the site of the leader that wrote this status; null for none.
+    public static @Nullable String current(ClusterStatus status) {
+        return status.slots().keySet().stream()
+                .map(Sites::named)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Returns the status of a leader in this site; null for none.
+    public static ClusterStatus withCurrent(ClusterStatus status, @Nullable String site) {
+        if (Objects.equals(site, current(status))) {
+            return status;
+        }
+        Map<String, Lsn> slots = new TreeMap<>(status.slots());
+        slots.keySet().removeIf(name -> named(name) != null);
+        if (site != null) {
+            slots.put(PREFIX + site, Lsn.ZERO);
+        }
+        return new ClusterStatus(
+                status.optime(),
+                slots,
+                status.retainSlots(),
+                status.lineage(),
+                status.reservation());
+    }
+
+    /// Returns the site that a member has published; null for none.
+    public static @Nullable String of(ClusterView view, MemberName name) {
+        MemberStatus member = view.member(name);
+        return member == null ? null : member.site();
+    }
+
+    /// Ranks a candidate among those with the same WAL position; the highest wins. The leader stays
+    /// in its site, unless a switchover asks for another: then any other site comes before the old
+    /// one.
+    ///
+    /// @param wanted the site of a switchover; null for none
+    public static int rank(ClusterView view, MemberName candidate, @Nullable String wanted) {
+        String site = of(view, candidate);
+        if (site == null) {
+            return 0;
+        }
+        boolean stays = site.equals(current(view.status()));
+        return wanted == null ? (stays ? 1 : 0) : site.equals(wanted) ? 1 : stays ? -1 : 0;
+    }
+}

@@ -1,0 +1,184 @@
+package io.tamada.ha.port.internal;
+
+import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineOrigin;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.ArchiveNeed;
+import io.tamada.ha.port.Divergence;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.PostgresFacts;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskProgress;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.time.Deadline;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Forwards all calls to another [PostgresControl]. Subclasses override methods to add or replace
+/// behavior.
+public class RelayedPostgres implements PostgresControl {
+
+    private final Supplier<PostgresControl> server;
+
+    /// Creates a forwarding control.
+    ///
+    /// @param server the delegate, which is closed with this object
+    public RelayedPostgres(PostgresControl server) {
+        this(() -> server);
+    }
+
+    /// Creates a control whose delegate can change. Each call goes to the current one.
+    protected RelayedPostgres(Supplier<PostgresControl> server) {
+        this.server = server;
+    }
+
+    @Override
+    public LocalPostgres look(Deadline by) throws InterruptedException {
+        return server.get().look(by);
+    }
+
+    @Override
+    public @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
+            throws InterruptedException {
+        return server.get().recheck(seen, by);
+    }
+
+    @Override
+    public @Nullable StorageFault storageFault() {
+        return server.get().storageFault();
+    }
+
+    @Override
+    public @Nullable MissingWal missingWal() {
+        return server.get().missingWal();
+    }
+
+    @Override
+    public DataFacts dataFacts() {
+        return server.get().dataFacts();
+    }
+
+    @Override
+    public ServerHealth health() {
+        return server.get().health();
+    }
+
+    @Override
+    public List<String> problems() {
+        return server.get().problems();
+    }
+
+    @Override
+    public List<Problem> currentProblems() {
+        return server.get().currentProblems();
+    }
+
+    @Override
+    public boolean wasNeverManaged() {
+        return server.get().wasNeverManaged();
+    }
+
+    @Override
+    public void expectTimelines(Set<Timeline> timelines) {
+        server.get().expectTimelines(timelines);
+    }
+
+    @Override
+    public void expectStatus(ClusterStatus status) {
+        server.get().expectStatus(status);
+    }
+
+    @Override
+    public void expectSystemId(@Nullable SystemId cluster) {
+        server.get().expectSystemId(cluster);
+    }
+
+    @Override
+    public void expectArchiveNeed(ArchiveNeed need) {
+        server.get().expectArchiveNeed(need);
+    }
+
+    @Override
+    public @Nullable TimelineOrigin timelineOrigin() {
+        return server.get().timelineOrigin();
+    }
+
+    @Override
+    public void storeTimelineOrigin(TimelineOrigin origin) {
+        server.get().storeTimelineOrigin(origin);
+    }
+
+    @Override
+    public OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
+        return server.get().apply(order, by);
+    }
+
+    @Override
+    public TaskResult run(PostgresTask task, TaskProgress progress) {
+        return server.get().run(task, progress);
+    }
+
+    @Override
+    public Divergence divergenceFrom(Upstream source, Deadline by) throws InterruptedException {
+        return server.get().divergenceFrom(source, by);
+    }
+
+    @Override
+    public boolean fence(Deadline by) {
+        return server.get().fence(by);
+    }
+
+    @Override
+    public Subscription onChange(Runnable wakeUp) {
+        return server.get().onChange(wakeUp);
+    }
+
+    @Override
+    public void close() {
+        server.get().close();
+    }
+
+    @Override
+    public boolean commitsWait() {
+        return server.get().commitsWait();
+    }
+
+    @Override
+    public PostgresFacts facts() {
+        return server.get().facts().through(this);
+    }
+
+    @Override
+    public void announceRole(boolean leads) {
+        server.get().announceRole(leads);
+    }
+
+    @Override
+    public void caughtUp() {
+        server.get().caughtUp();
+    }
+
+    @Override
+    public boolean isInService(Upstream source, Deadline by) throws InterruptedException {
+        return server.get().isInService(source, by);
+    }
+
+    @Override
+    public OrderResult checkSlotCopy(Upstream leader, Set<String> slots, Deadline by)
+            throws InterruptedException {
+        return server.get().checkSlotCopy(leader, slots, by);
+    }
+}

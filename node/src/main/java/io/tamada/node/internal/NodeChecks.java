@@ -1,0 +1,164 @@
+package io.tamada.node.internal;
+
+import io.tamada.configuration.Finding;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.node.NodeException;
+import io.tamada.node.doctor.DiagnosticContext;
+import io.tamada.node.doctor.Doctor;
+import io.tamada.node.doctor.FencingCheck;
+import io.tamada.node.doctor.LinuxMachine;
+import io.tamada.node.doctor.Machine;
+import io.tamada.node.log.Redactor;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/// Read-only checks of a configuration against this host. They implement `tamada --validate-config`
+/// and `tamada doctor`.
+public final class NodeChecks {
+
+    /// The last words of the settings that name a directory or a TLS file.
+    private static final Set<String> CREATED_LATER =
+            Set.of("dir", "data_dir", "cacert", "cert", "key");
+
+    private NodeChecks() {}
+
+    /// Returns all findings about the configuration and the directories and executables it names. A
+    /// directory or a TLS file that does not exist yet is only a warning, because a later step of a
+    /// deployment can create it.
+    ///
+    /// @param environment the process environment, for `PATH`
+    /// @param ports whether to report ports that are in use
+    public static List<Finding> validate(
+            LocalConfiguration configuration, Map<String, String> environment, boolean ports) {
+        List<Finding> findings =
+                findings(
+                        configuration,
+                        environment,
+                        ports,
+                        found -> untilCreated(configuration, found));
+        if (findings.stream().noneMatch(found -> found.severity() == Finding.Severity.REFUSED)) {
+            findings.addAll(Doctor.notices(configuration));
+        }
+        if (!configuration.isRefused()) {
+            FencingCheck.beforeStart(configuration, new LinuxMachine()).ifPresent(findings::add);
+        }
+        return findings;
+    }
+
+    private static Finding untilCreated(LocalConfiguration configuration, Finding found) {
+        String[] path = found.path().split("\\.", -1);
+        boolean missing =
+                CREATED_LATER.contains(path[path.length - 1])
+                        && configuration.document().at(path) instanceof String file
+                        && !file.isBlank()
+                        && file.indexOf(0) < 0
+                        && Files.notExists(Path.of(file));
+        return missing
+                ? new Finding(Finding.Severity.NOTICE, found.place(), found.path(), found.text())
+                : found;
+    }
+
+    /// @param weighed gives a finding its severity
+    private static List<Finding> findings(
+            LocalConfiguration configuration,
+            Map<String, String> environment,
+            boolean ports,
+            UnaryOperator<Finding> weighed) {
+        List<Finding> findings = new ArrayList<>(configuration.findings());
+        findings.replaceAll(weighed);
+        if (findings.stream().noneMatch(found -> found.severity() == Finding.Severity.REFUSED)) {
+            UpgradedPrograms.notice(configuration).ifPresent(findings::add);
+            Preflight preflight =
+                    new Preflight(UpgradedPrograms.applied(configuration), environment);
+            preflight.files().stream().map(weighed).forEach(findings::add);
+            if (ports) {
+                findings.addAll(preflight.ports());
+            }
+        }
+        return findings;
+    }
+
+    /// Runs the preflight checks, and fails on a fatal finding.
+    ///
+    /// @return the warnings
+    public static List<Finding> beforeStart(
+            LocalConfiguration configuration, Map<String, String> environment)
+            throws NodeException {
+        Optional<String> wrongUser = Preflight.wrongUser();
+        if (wrongUser.isPresent() && !configuration.isRefused()) {
+            throw new NodeException(wrongUser.get());
+        }
+        List<Finding> findings = findings(configuration, environment, true, found -> found);
+        refuseOn(findings);
+        findings.addAll(Doctor.notices(configuration));
+        return findings;
+    }
+
+    public static void refuseOn(List<Finding> findings) throws NodeException {
+        List<Finding> refusals =
+                findings.stream()
+                        .filter(finding -> finding.severity() == Finding.Severity.REFUSED)
+                        .toList();
+        if (!refusals.isEmpty()) {
+            String more =
+                    refusals.size() == 1
+                            ? ""
+                            : " (and "
+                                    + (refusals.size() - 1)
+                                    + " more; run tamada --validate-config to list them all)";
+            throw new NodeException(refusals.getFirst() + more);
+        }
+    }
+
+    /// Validates the configuration, and also checks the DCS, the running server and the other
+    /// members.
+    public static DoctorReport diagnose(
+            LocalConfiguration configuration,
+            Map<String, String> environment,
+            DcsProviders providers)
+            throws InterruptedException {
+        return diagnose(
+                configuration, environment, providers, new LinuxMachine(), new SystemTime());
+    }
+
+    public static DoctorReport diagnose(
+            LocalConfiguration configuration,
+            Map<String, String> environment,
+            DcsProviders providers,
+            Machine machine,
+            TimeSource time)
+            throws InterruptedException {
+        Redactor redactor = new Redactor(configuration.secrets());
+        if (configuration.isRefused()) {
+            return new DoctorReport(Doctor.refused(configuration), redactor);
+        }
+        List<Finding> findings = findings(configuration, environment, false, found -> found);
+        List<Finding> ports = new Preflight(configuration, environment).ports();
+        // A running agent uses the ports itself.
+        if (!ports.isEmpty() && !OwnAgent.isRunning(configuration, time)) {
+            findings.addAll(ports);
+        }
+        Path data =
+                Path.of(String.valueOf(configuration.document().at("postgresql", "data_dir")))
+                        .toAbsolutePath();
+        DiagnosticContext context =
+                new DiagnosticContext(
+                        UpgradedPrograms.applied(configuration),
+                        findings,
+                        environment,
+                        machine,
+                        time,
+                        RunningPostmaster.of(data).isPresent(),
+                        null);
+        return new DoctorReport(Doctor.examine(context, providers), redactor);
+    }
+}

@@ -1,0 +1,34 @@
+package io.tamada.node.internal;
+
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.dcs.peer.MemberIdentity;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.rest.HttpPeerClient;
+import io.tamada.rest.MemberRelay;
+import io.tamada.rest.RestSettings;
+import java.io.IOException;
+import java.time.Duration;
+
+/// Detects whether the agent of this member is already running.
+final class OwnAgent {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private OwnAgent() {}
+
+    /// Whether the configured REST API responds and identifies itself as this member.
+    static boolean isRunning(LocalConfiguration local, TimeSource time)
+            throws InterruptedException {
+        String url = RestSettings.of(local.document().section("restapi")).apiUrl();
+        try (HttpPeerClient client = PeerClients.open(local)) {
+            Peer self = new Peer(local.name(), url);
+            return client.forward(self, "GET", "/patroni", null, Deadline.after(time, TIMEOUT))
+                            instanceof MemberRelay.Reply.Answered answer
+                    && MemberIdentity.ofStatus(answer.text()).is(local.scope(), local.name());
+        } catch (IOException | IllegalArgumentException e) {
+            return false;
+        }
+    }
+}

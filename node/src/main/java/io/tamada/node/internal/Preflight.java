@@ -1,0 +1,226 @@
+package io.tamada.node.internal;
+
+import io.tamada.configuration.Finding;
+import io.tamada.configuration.HostPort;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.node.doctor.Doctor;
+import io.tamada.node.doctor.Programs;
+import io.tamada.node.pooler.PoolerSettings;
+import io.tamada.pg.process.Command;
+import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.OwnUser;
+import io.tamada.pg.process.ServerIdentity;
+import io.tamada.pg.process.ServerRecord;
+import io.tamada.rest.RestSettings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Checks that this host can run the configuration, before anything is created or changed.
+///
+/// Only what would certainly fail later is fatal. Each finding includes a fix.
+public final class Preflight {
+
+    private static final Duration PROGRAM_TIMEOUT = Duration.ofSeconds(5);
+
+    private final LocalConfiguration configuration;
+    private final Programs programs;
+    private final List<Finding> findings = new ArrayList<>();
+
+    /// Creates the checks for a configuration.
+    ///
+    /// @param environment the process environment
+    public Preflight(LocalConfiguration configuration, Map<String, String> environment) {
+        this.configuration = configuration;
+        this.programs = new Programs(configuration, environment);
+    }
+
+    /// Runs all checks except those of the ports and the operating system user.
+    List<Finding> files() {
+        parts();
+        int first = findings.size();
+        findings.addAll(Doctor.beforeStart(configuration, dataDir(), programs));
+        socketDirectories();
+        if (findings.size() > first && ServerRecord.isRunning(dataDir())) {
+            // These prevent only its next start. Meanwhile the running server needs an agent.
+            findings.subList(first, findings.size()).replaceAll(Preflight::notFatal);
+        }
+        logDirectory();
+        return List.copyOf(findings);
+    }
+
+    private static Finding notFatal(Finding finding) {
+        return new Finding(
+                Finding.Severity.INVALID, finding.place(), finding.path(), finding.text());
+    }
+
+    /// Checks that the listen ports are free. A postmaster of this data directory may already use
+    /// its port.
+    List<Finding> ports() {
+        List<Finding> before = List.copyOf(findings);
+        port("restapi", "listen");
+        if (!ServerRecord.isRunning(dataDir())
+                && OsProcess.workingIn(dataDir(), ServerIdentity.PROGRAMS).isEmpty()
+                && RunningPostmaster.of(dataDir()).isEmpty()) {
+            port("postgresql", "listen");
+        }
+        configuration
+                .storeListenSetting()
+                .ifPresent(key -> port(configuration.storeSection(), key));
+        return findings.subList(before.size(), findings.size());
+    }
+
+    /// Returns an error message if this user cannot run PostgreSQL.
+    static Optional<String> wrongUser() {
+        return OwnUser.isRoot()
+                ? Optional.of(
+                        "PostgreSQL cannot run as root; start the agent as the user that owns the data directory, for example: setpriv --reuid=postgres --regid=postgres --init-groups tamada CONFIG.yml")
+                : Optional.empty();
+    }
+
+    /// Lets each component validate its section, which finds errors that involve several values.
+    private void parts() {
+        // Invalid dynamic settings have already been reported, and are ignored.
+        ClusterSettings first =
+                ClusterSettings.of(
+                        configuration.usable(configuration.firstDynamic(), new ArrayList<>()));
+        part("postgresql", () -> new LiveSettings(configuration).postgres(first));
+        part("pgbouncer", () -> PoolerSettings.of(configuration.document().section("pgbouncer")));
+        part("restapi", () -> RestSettings.of(configuration.document().section("restapi")));
+    }
+
+    private void part(String section, Runnable made) {
+        try {
+            made.run();
+        } catch (IllegalArgumentException e) {
+            findings.add(configuration.objection(section, Errors.text(e)));
+        }
+    }
+
+    /// Returns the `postgres` executable that the next start would run.
+    public Optional<Path> serverProgram() {
+        return Optional.ofNullable(programs.find("postgres"));
+    }
+
+    /// A new server exits immediately if it cannot create its socket. An existing server may set
+    /// another directory in its own configuration files.
+    private void socketDirectories() {
+        String[] setting = {"postgresql", "parameters", "unix_socket_directories"};
+        Object given = configuration.document().at(setting);
+        // The dynamic configuration of an existing cluster may have changed since bootstrap.dcs.
+        boolean certain = given != null || !Files.exists(dataDir().resolve("PG_VERSION"));
+        if (given == null) {
+            given =
+                    configuration
+                            .firstDynamic()
+                            .at("postgresql", "parameters", "unix_socket_directories");
+        }
+        boolean isMade = configuration.mayInitialize() && text("bootstrap", "method") == null;
+        if (given == null && isMade && !Files.exists(dataDir())) {
+            given = defaultSocketDirectories();
+        }
+        for (String each : given == null ? new String[0] : given.toString().split(",")) {
+            Path directory = Path.of(each.strip());
+            if (directory.isAbsolute()
+                    && Files.isDirectory(directory)
+                    && !Files.isWritable(directory)) {
+                report(
+                        certain,
+                        user()
+                                + " cannot write to '"
+                                + directory
+                                + "', where PostgreSQL creates its socket; specify a directory that this user can write to",
+                        setting);
+            }
+        }
+    }
+
+    /// Returns the compiled-in default, or null if `postgres` does not report it.
+    private @Nullable String defaultSocketDirectories() {
+        Optional<Path> server = serverProgram();
+        if (server.isEmpty()) {
+            return null;
+        }
+        try {
+            return new CommandRunner()
+                    .run(Command.of(server.get().toString(), "--describe-config"), PROGRAM_TIMEOUT)
+                    .out()
+                    .lines()
+                    .map(line -> line.split("\t", -1))
+                    .filter(cells -> cells.length > 4 && cells[0].equals("unix_socket_directories"))
+                    .map(cells -> cells[4])
+                    .findFirst()
+                    .orElse(null);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+    }
+
+    private void logDirectory() {
+        String directory = text("log", "dir");
+        if (directory != null && !directory.isBlank()) {
+            Path path = Path.of(directory);
+            if (!Files.isDirectory(path) || !Files.isWritable(path)) {
+                refuse(
+                        "'"
+                                + directory
+                                + "' is not a directory that "
+                                + user()
+                                + " can write to; create it or change its permissions",
+                        "log",
+                        "dir");
+            }
+        }
+    }
+
+    private void port(String... path) {
+        String address = text(path);
+        HostPort parsed = address == null ? null : HostPort.parse(address, 5432).orElse(null);
+        if (parsed == null) {
+            return;
+        }
+        List<String> problems = PortProbe.problems(parsed);
+        // PostgreSQL starts as long as it can listen on one of its addresses.
+        boolean none = parsed.isWildcard() || problems.size() == parsed.hosts().size();
+        problems.forEach(problem -> report(none, problem, path));
+    }
+
+    private Path dataDir() {
+        String directory = text("postgresql", "data_dir");
+        return Path.of(directory == null ? "" : directory).toAbsolutePath().normalize();
+    }
+
+    private @Nullable String text(String... path) {
+        Object value = configuration.document().at(path);
+        return value == null ? null : value.toString();
+    }
+
+    private static String user() {
+        return "user '" + System.getProperty("user.name", "?") + "'";
+    }
+
+    private void refuse(String text, String... path) {
+        report(true, text, path);
+    }
+
+    /// Adds a finding.
+    ///
+    /// @param fatal false for a finding that fails validation but is only a warning at startup
+    private void report(boolean fatal, String text, String... path) {
+        findings.add(
+                new Finding(
+                        fatal ? Finding.Severity.REFUSED : Finding.Severity.INVALID,
+                        configuration.placeOf(path),
+                        String.join(".", path),
+                        text));
+    }
+}

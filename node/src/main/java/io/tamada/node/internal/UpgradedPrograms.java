@@ -1,0 +1,48 @@
+package io.tamada.node.internal;
+
+import io.tamada.configuration.Finding;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.pg.upgrade.ChosenPrograms;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the programs that a major upgrade has chosen to a configuration that still names the
+/// others.
+public final class UpgradedPrograms {
+
+    private static final String[] BIN_DIR = {"postgresql", "bin_dir"};
+
+    private UpgradedPrograms() {}
+
+    /// Returns the directory to use instead of the configured one; null if that one applies.
+    public static @Nullable String instead(LocalConfiguration given) {
+        return given.document().at("postgresql", "data_dir") instanceof String data
+                ? ChosenPrograms.instead(
+                        Path.of(data), Objects.toString(given.document().at(BIN_DIR), null))
+                : null;
+    }
+
+    static LocalConfiguration applied(LocalConfiguration given) {
+        String binDir = instead(given);
+        return binDir == null
+                ? given
+                : given.patched(ConfigDocument.of(Map.of("postgresql", Map.of("bin_dir", binDir))));
+    }
+
+    /// Says what to update.
+    static Optional<Finding> notice(LocalConfiguration given) {
+        return Optional.ofNullable(instead(given))
+                .map(binDir ->
+                        new Finding(
+                                Finding.Severity.NOTICE,
+                                given.placeOf(BIN_DIR),
+                                String.join(".", BIN_DIR),
+                                "since a major upgrade the agent uses the programs in "
+                                        + binDir
+                                        + "; set bin_dir to that directory"));
+    }
+}

@@ -1,0 +1,49 @@
+package io.tamada.pg.internal;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The login settings of one database role.
+///
+/// @param username the role name; null for the operating system user
+/// @param password the password; null for none
+/// @param sslPassword the passphrase of the client key; null for none
+/// @param tls the other libpq connection settings by name, in [#TLS_KEYS] order
+public record Credentials(
+        @Nullable String username,
+        @Nullable Secret password,
+        @Nullable Secret sslPassword,
+        Map<String, String> tls) {
+
+    /// The libpq settings that a configuration may contain. Others, such as `options`, are not
+    /// passed on.
+    public static final List<String> TLS_KEYS =
+            List.of(
+                    "sslmode",
+                    "sslcert",
+                    "sslkey",
+                    "sslrootcert",
+                    "sslcrl",
+                    "sslcrldir",
+                    "gssencmode",
+                    "channel_binding",
+                    "sslnegotiation");
+
+    public static final Credentials NONE = new Credentials(null, null, null, Map.of());
+
+    public Credentials {
+        tls = Collections.unmodifiableMap(new LinkedHashMap<>(tls));
+    }
+
+    public static Credentials of(String username, Secret password) {
+        return new Credentials(username, password, null, Map.of());
+    }
+
+    /// Returns the role name, or the operating system user name if none is set.
+    public String usernameOrSystemUser() {
+        return username != null ? username : System.getProperty("user.name", "postgres");
+    }
+}
