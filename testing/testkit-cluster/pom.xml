@@ -36,6 +36,10 @@
       <groupId>io.tamada</groupId>
       <artifactId>tamada-node</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-client</artifactId>
+    </dependency>
     <!-- JUnit and AssertJ come with the test kit. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

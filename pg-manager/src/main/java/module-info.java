@@ -32,8 +32,9 @@ module io.tamada.pg {
             io.tamada.node,
             io.tamada.simulator;
     // The driver loads socket factories by class name; the node's doctor runs PostgreSQL
-    // executables.
+    // executables; the test cluster removes the runtime files of a killed member.
     exports io.tamada.pg.process to
             io.tamada.node,
+            io.tamada.testkit.cluster,
             org.postgresql.jdbc;
 }

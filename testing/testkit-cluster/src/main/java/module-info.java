@@ -5,6 +5,7 @@ module io.tamada.testkit.cluster {
     requires io.tamada.node;
     requires io.tamada.testkit;
     requires static org.jspecify;
+    requires transitive io.tamada.client;
     requires transitive io.tamada.ha;
     // Tests connect to the cluster with JDBC.
     requires transitive java.sql;

@@ -81,7 +81,13 @@ class ArchitectureTest {
                             Set.of("ha-core", "dcs-support", "testkit", "pg-manager", "rest-api")),
                     Map.entry(
                             "testkit-cluster",
-                            Set.of("ha-core", "dcs-support", "testkit", "pg-manager", "node")),
+                            Set.of(
+                                    "ha-core",
+                                    "dcs-support",
+                                    "testkit",
+                                    "pg-manager",
+                                    "node",
+                                    "client")),
                     Map.entry("dist", Set.of("agent-cli", "ctl-cli")));
 
     private static final Set<String> WITHOUT_CODE = Set.of("bom");

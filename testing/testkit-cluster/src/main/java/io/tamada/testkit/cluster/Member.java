@@ -1,86 +1,68 @@
 package io.tamada.testkit.cluster;
 
-import io.tamada.ha.HaStatus;
-import io.tamada.ha.dcs.DcsEntry;
-import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.ha.dcs.DistributedConfigStore;
-import io.tamada.ha.dcs.Precondition;
-import io.tamada.ha.dcs.ReadResult;
-import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.FailoverRequest;
-import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.MemberName;
-import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
-import io.tamada.node.NodeException;
-import io.tamada.node.TamadaNode;
-import io.tamada.pg.PostgresManager;
-import io.tamada.pg.PostgresSettings;
-import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.testkit.internal.FreePorts;
-import io.tamada.testkit.internal.InMemoryStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.ObjectOutputStream;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A member of a test cluster: a PostgreSQL server and the agent that manages it.
 public final class Member {
 
-    private static final String SCOPE = "test";
-    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration TTL = Duration.ofSeconds(5);
+    static final String HOST = "127.0.0.1";
 
-    private final MemberName name;
+    private static final int REST_TIMEOUT_MILLIS = 5000;
+    private static final Pattern STREAMING =
+            Pattern.compile("\"replication_state\": ?\"streaming\"");
+
+    private final String name;
     private final int port = FreePorts.next();
-    private final PostgresSettings postgres;
-    private final Map<String, Object> configuration;
+    private final int restPort = FreePorts.next();
+    private final ClusterDirectory directory;
+    private final Path home;
+    private final MemberProcesses processes;
+    private final Map<String, Object> configuration = new HashMap<>(MemoryDcs.configuration());
     private final MemoryDcs dcs;
-    private final TimeSource time;
-    private @Nullable TamadaNode node;
+    private volatile @Nullable Process agent;
+    private volatile boolean frozen;
 
     Member(
-            MemberName name,
-            Path directory,
+            String name,
+            ClusterDirectory directory,
             Path programs,
-            InMemoryStore store,
-            TimeSource time,
-            ConfigDocument dynamic) {
+            MemoryDcs dcs,
+            Map<String, Object> dynamic)
+            throws IOException {
         this.name = name;
-        this.time = time;
-        dcs = new MemoryDcs(store, time);
-        Map<String, Object> settings = settings(directory, programs);
-        postgres =
-                PostgresSettings.of(SCOPE, name, ConfigDocument.of(settings), ConfigDocument.EMPTY);
-        String rest = "127.0.0.1:" + FreePorts.next();
-        configuration =
+        this.directory = directory;
+        this.dcs = dcs;
+        home = directory.addMember(name);
+        processes = new MemberProcesses(ClusterDirectory.data(home));
+        String rest = HOST + ":" + restPort;
+        configuration.put("name", name);
+        configuration.put("restapi", Map.of("listen", rest, "connect_address", rest));
+        configuration.put("watchdog", Map.of("mode", "off"));
+        configuration.put("postgresql", settings(programs));
+        configuration.put(
+                "bootstrap",
                 Map.of(
-                        "scope",
-                        SCOPE,
-                        "name",
-                        name.value(),
-                        MemoryDcs.SECTION,
-                        Map.of("name", SCOPE),
-                        "restapi",
-                        Map.of("listen", rest, "connect_address", rest),
-                        // Tests must also run on a host where the guard cannot.
-                        "lease_guard",
-                        LeaseGuard.isInstalled() ? "on" : "off",
-                        "watchdog",
-                        Map.of("mode", "off"),
-                        "postgresql",
-                        settings,
-                        "bootstrap",
-                        Map.of(
-                                "dcs",
-                                dynamic.root(),
-                                "post_bootstrap",
-                                createApplication(programs),
-                                "initdb",
-                                List.of(Map.of("encoding", "UTF8"), Map.of("locale", "C"))));
+                        "dcs",
+                        dynamic,
+                        "post_bootstrap",
+                        createApplication(programs),
+                        "initdb",
+                        List.of(Map.of("encoding", "UTF8"), Map.of("locale", "C"))));
     }
 
     /// The agent appends the connection string to this command.
@@ -95,92 +77,83 @@ public final class Member {
                         PostgresCluster.PASSWORD);
     }
 
-    private Map<String, Object> settings(Path directory, Path programs) {
-        Map<String, Object> replication =
-                Map.of("username", "replicator", "password", PostgresCluster.PASSWORD);
-        return Map.of(
-                "listen",
-                "127.0.0.1:" + port,
-                "connect_address",
-                "127.0.0.1:" + port,
-                "data_dir",
-                directory.resolve("data").toString(),
-                "bin_dir",
-                programs.toString(),
-                "pgpass",
-                directory.resolve("pgpass").toString(),
-                // Test data does not need to be durable.
-                "parameters",
-                Map.of("unix_socket_directories", directory.toString(), "fsync", "off"),
+    private Map<String, Object> settings(Path programs) {
+        Map<String, Object> settings = new HashMap<>();
+        settings.put("listen", HOST + ":" + port);
+        settings.put("connect_address", HOST + ":" + port);
+        settings.put("data_dir", processes.data().toString());
+        settings.put("bin_dir", programs.toString());
+        settings.put("pgpass", home.resolve("pgpass").toString());
+        settings.put("parameters", Map.of("unix_socket_directories", home.toString()));
+        settings.put(
                 "authentication",
                 Map.of(
                         "superuser",
-                        Map.of(
-                                "username",
-                                PostgresCluster.USER,
-                                "password",
-                                PostgresCluster.PASSWORD),
+                        login(PostgresCluster.USER),
                         "replication",
-                        replication));
+                        login("replicator")));
+        return settings;
     }
 
-    /// Starts a new or killed member. Does not wait for PostgreSQL.
+    private static Map<String, String> login(String user) {
+        return Map.of("username", user, "password", PostgresCluster.PASSWORD);
+    }
+
+    /// Starts a killed member. Does not wait for PostgreSQL.
+    ///
+    /// @throws IllegalStateException if the member is running or frozen
     public synchronized void start() {
-        if (node != null) {
-            throw new IllegalStateException(name + " is already running");
+        if (agent != null) {
+            throw new IllegalStateException(
+                    name + (frozen ? " is frozen; call thaw()" : " is already running"));
         }
         try {
-            node = TamadaNode.fromConfig(configuration).providers(DcsProviders.of(dcs)).start();
-        } catch (NodeException e) {
-            throw new IllegalStateException(e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while starting " + name, e);
+            Process started = directory.startAgent(name, dcs.port());
+            agent = started;
+            try (ObjectOutputStream input = new ObjectOutputStream(started.getOutputStream())) {
+                input.writeObject(configuration);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("could not start " + name + ": " + logs(), e);
         }
     }
 
-    /// Kills the agent and the server immediately, as a power failure would. The data is kept.
+    /// Kills the agent and the server immediately. The data is kept. Open connections are closed,
+    /// and new ones are refused.
     public synchronized void kill() {
-        TamadaNode running = node;
+        Process running = agent;
         if (running == null) {
             return;
         }
-        node = null;
-        running.detach();
-        try (PostgresManager killer = new PostgresManager(postgres, time)) {
-            if (!killer.fence(Deadline.after(time, KILL_TIMEOUT))) {
-                throw new IllegalStateException("failed to kill the PostgreSQL server of " + name);
-            }
-        }
+        agent = null;
+        frozen = false;
+        processes.kill();
+        running.destroyForcibly().onExit().join();
     }
 
-    /// Requests a switchover if this member is the leader and no request is pending. The caller
-    /// must retry, because a request is dropped while there is no healthy candidate.
-    synchronized void handOver() {
-        if (!isPrimary()) {
-            return;
+    /// Suspends the agent and the server, like a virtual machine that hangs. Connections stay open
+    /// but get no response, so a client without a timeout waits until [#thaw()].
+    ///
+    /// @throws IllegalStateException if the member is not running
+    public synchronized void freeze() {
+        if (agent == null) {
+            throw new IllegalStateException(name + " is not running");
         }
-        Deadline by = Deadline.after(time, TTL);
-        try (DistributedConfigStore store = dcs.connect(MemberName.of("operator"), TTL)) {
-            boolean isAsked =
-                    !(store.read(by) instanceof ReadResult.Seen(ClusterView view))
-                            || view.failover() != null;
-            if (!isAsked) {
-                WriteResult _ =
-                        store.write(
-                                new DcsEntry.Failover(
-                                        new FailoverRequest.Switchover(name, null, null)),
-                                Precondition.whatever(),
-                                by);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        frozen = true;
+        processes.freeze();
+    }
+
+    /// Resumes a frozen member. A primary that was replaced meanwhile rejoins as a standby.
+    public synchronized void thaw() {
+        if (frozen) {
+            processes.thaw();
+            frozen = false;
         }
     }
 
     /// Returns the member name.
     public String name() {
-        return name.value();
+        return name;
     }
 
     /// Returns the PostgreSQL port on the loopback interface.
@@ -188,35 +161,62 @@ public final class Member {
         return port;
     }
 
-    /// Whether this member accepts writes, according to its agent.
-    public boolean isPrimary() {
-        HaStatus status = status();
-        return status != null
-                && status.postgres() instanceof LocalPostgres.Primary
-                && status.isLeaderAt(time.nanos());
+    /// Returns the port of the REST API on the loopback interface.
+    public int restPort() {
+        return restPort;
     }
 
-    /// Whether the DCS lists a synchronous standby.
-    boolean hasSynchronousStandby() {
-        HaStatus status = status();
-        ClusterView cluster = status == null ? null : status.view();
-        return cluster != null && !cluster.sync().value().standbys().isEmpty();
+    /// Returns the log of the agent, followed by that of the server.
+    public String logs() {
+        return agentLog() + serverLog();
+    }
+
+    String agentLog() {
+        return directory.log(name);
+    }
+
+    String serverLog() {
+        return ClusterDirectory.read(Path.of(processes.data() + ".log"));
+    }
+
+    /// Whether this member accepts writes, according to its agent.
+    public boolean isPrimary() {
+        return get("/primary").isPresent();
     }
 
     /// Whether this member is a streaming standby.
     public boolean isStreaming() {
-        HaStatus status = status();
-        return status != null
-                && status.postgres() instanceof LocalPostgres.Standby standby
-                && standby.isStreaming();
+        return get("/replica").filter(status -> STREAMING.matcher(status).find()).isPresent();
     }
 
-    private synchronized @Nullable HaStatus status() {
-        return node == null ? null : node.status().details();
+    /// Whether the agent has ended without being killed by the test.
+    boolean hasExited() {
+        Process running = agent;
+        return running != null && !running.isAlive();
+    }
+
+    /// Returns the body of a successful response of the REST API.
+    private Optional<String> get(String path) {
+        if (agent == null || frozen) {
+            return Optional.empty();
+        }
+        try {
+            URI uri = URI.create("http://" + HOST + ":" + restPort + path);
+            HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+            http.setConnectTimeout(REST_TIMEOUT_MILLIS);
+            http.setReadTimeout(REST_TIMEOUT_MILLIS);
+            try (InputStream body = http.getInputStream()) {
+                return Optional.of(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+            } finally {
+                http.disconnect();
+            }
+        } catch (IOException _) {
+            return Optional.empty();
+        }
     }
 
     @Override
     public String toString() {
-        return name();
+        return name;
     }
 }

@@ -1,21 +1,26 @@
 package io.tamada.testkit.cluster;
 
+import io.tamada.dcs.KeyPaths;
+import io.tamada.dcs.KeyValueDcs;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.StoreSetting;
-import io.tamada.ha.model.MemberName;
-import io.tamada.ha.time.TimeSource;
-import io.tamada.testkit.internal.InMemoryStore;
-import io.tamada.testkit.internal.StoreNetwork;
-import io.tamada.testkit.internal.Waiter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 
-/// The in-memory DCS of a test cluster.
-record MemoryDcs(InMemoryStore store, TimeSource time) implements DcsProvider {
+/// The backend for the [DcsServer] of a test cluster.
+record MemoryDcs(int port) implements DcsProvider {
 
-    static final String SECTION = "memory";
+    static final String SCOPE = "test";
+
+    private static final String SECTION = "memory";
+    private static final String NAMESPACE = "/service";
+
+    /// Returns the settings that select this backend and the cluster.
+    static Map<String, Object> configuration() {
+        return Map.of("namespace", NAMESPACE, "scope", SCOPE, SECTION, Map.of("name", SCOPE));
+    }
 
     @Override
     public String section() {
@@ -29,10 +34,13 @@ record MemoryDcs(InMemoryStore store, TimeSource time) implements DcsProvider {
 
     @Override
     public DistributedConfigStore open(Context context) {
-        return connect(Objects.requireNonNull(context.member()), context.timings().ttl());
+        KeyPaths paths = KeyPaths.of(context.namespace(), context.scope(), context.group());
+        return new KeyValueDcs(
+                new DcsClient(port, paths), context.member(), context.timings().ttl());
     }
 
-    DistributedConfigStore connect(MemberName member, Duration ttl) {
-        return store.dcs(member, ttl, Waiter.sleeping(time), StoreNetwork.PERFECT);
+    /// Opens a client that belongs to no member.
+    DistributedConfigStore connect(Duration ttl) {
+        return new KeyValueDcs(new DcsClient(port, KeyPaths.of(NAMESPACE, SCOPE, null)), null, ttl);
     }
 }

@@ -1,45 +1,37 @@
 package io.tamada.testkit.cluster;
 
-import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.MemberName;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.Sleeper;
+import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.time.SystemTime;
-import io.tamada.testkit.internal.Eventually;
-import io.tamada.testkit.internal.InMemoryStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Comparator;
+import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// A PostgreSQL cluster with automatic failover, for application tests. Real servers listen on the
-/// loopback interface, and real agents manage them from the test JVM with an in-memory DCS.
+/// A PostgreSQL cluster with automatic failover, for application tests. Real servers and real
+/// agents run in processes of their own on the loopback interface, with an in-memory DCS.
 ///
 /// ```java
 /// @RegisterExtension
-/// static final PostgresCluster CLUSTER = PostgresCluster.ofMembers(3);
+/// static final PostgresCluster CLUSTER = PostgresCluster.ofMembers(3).withInitScript("schema.sql");
 ///
 /// @Test
 /// void ordersSurviveTheLossOfTheDatabaseServer() {
-///     // … orders through CLUSTER.applicationUrl() …
+///     // … orders through CLUSTER.tamadaUrl() …
 ///     CLUSTER.primary().kill();
 ///     // … more orders …
 /// }
 /// ```
 ///
-/// With a static field, all tests of a class and its nested classes share one cluster. The
-/// PostgreSQL executables must be on the `PATH` or in Debian's location, and the tests must not run
-/// as root.
+/// With a static field, all tests of a class and its nested classes share one cluster. Each method
+/// that configures a cluster returns a new one. The cluster prints nothing; see [Member#logs()]. If
+/// the tests run as root, the members run as `nobody`.
 public final class PostgresCluster implements BeforeAllCallback, AfterAllCallback, AutoCloseable {
 
     /// The name of the superuser.
@@ -51,19 +43,14 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
     /// The name of the application's user and of the database that it owns.
     static final String APPLICATION = "app";
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
-
-    private final int size;
-    private final String synchronousMode;
-    private List<Member> members = List.of();
-    private @Nullable Path directory;
+    private final ClusterOptions options;
+    private volatile @Nullable RunningCluster running;
 
     /// The ID of the test class for which JUnit started the cluster.
     private volatile @Nullable String owner;
 
-    private PostgresCluster(int size, String synchronousMode) {
-        this.size = size;
-        this.synchronousMode = synchronousMode;
+    private PostgresCluster(ClusterOptions options) {
+        this.options = options;
     }
 
     /// Returns a cluster with one synchronous standby, the default. A failover loses no
@@ -74,19 +61,48 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
         if (size < 1 || size > 9) {
             throw new IllegalArgumentException("size is " + size + "; expected 1 to 9");
         }
-        return new PostgresCluster(size, "on");
+        return new PostgresCluster(ClusterOptions.of(size));
     }
 
-    /// Returns a cluster of the same size with asynchronous replication. A failover can lose the
-    /// last commits.
+    /// Returns such a cluster with asynchronous replication. A failover can lose the last commits.
     public PostgresCluster asynchronous() {
-        return new PostgresCluster(size, "off");
+        return new PostgresCluster(options.withMode("off"));
     }
 
-    /// Returns a cluster of the same size with quorum commit, in which a commit waits for any one
-    /// standby.
+    /// Returns such a cluster with quorum commit, in which a commit waits for any one standby.
     public PostgresCluster synchronous() {
-        return new PostgresCluster(size, "quorum");
+        return new PostgresCluster(options.withMode("quorum"));
+    }
+
+    /// Returns such a cluster with this PostgreSQL parameter on all members. The start fails if the
+    /// parameter does not take effect.
+    ///
+    /// @param value as in `postgresql.conf`, without quotes
+    public PostgresCluster withParameter(String name, Object value) {
+        return new PostgresCluster(options.withParameter(name, value.toString()));
+    }
+
+    /// Returns such a cluster that runs this script with `psql` when it is created, after the
+    /// scripts that were given earlier. The start fails at the first error.
+    ///
+    /// The script runs in the database `app` as the user `app`, who is a superuser meanwhile.
+    ///
+    /// @param resource a file in UTF-8 on the class path, such as `db/schema.sql`
+    public PostgresCluster withInitScript(String resource) {
+        return new PostgresCluster(options.withScript(new InitScript(resource, true)));
+    }
+
+    /// Like [#withInitScript(String)], for a file that is not on the class path.
+    public PostgresCluster withInitScript(Path file) {
+        return new PostgresCluster(options.withScript(new InitScript(file.toString(), false)));
+    }
+
+    /// Returns such a cluster that runs the PostgreSQL executables in this directory. The default
+    /// is that of `initdb` on the `PATH`, or else the newest version in Debian's location.
+    ///
+    /// @param directory such as `/usr/lib/postgresql/17/bin`
+    public PostgresCluster withBinaries(Path directory) {
+        return new PostgresCluster(options.withBinaries(directory));
     }
 
     @Override
@@ -109,156 +125,98 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
     /// Creates the cluster, and waits until one member accepts writes and all others are streaming.
     /// JUnit calls this method for a registered extension.
     ///
-    /// @throws AssertionError if that takes longer than 90 seconds
-    /// @throws IllegalStateException if the tests run as root
+    /// @throws AssertionError if a step takes longer than 90 seconds; the message has the logs
+    /// @throws IllegalStateException if the binaries, a parameter or an init script are unusable
     public void start() {
-        if (!members.isEmpty()) {
+        if (running != null) {
             throw new IllegalStateException("the cluster is already started");
         }
-        if ("root".equals(System.getProperty("user.name"))) {
-            throw new IllegalStateException(
-                    "PostgreSQL cannot run as root; run the tests as another user, who can write to the project's directory");
-        }
+        boolean started = false;
         try {
-            Path root = Files.createTempDirectory("tamada");
-            directory = root;
-            SystemTime time = new SystemTime();
-            InMemoryStore store = new InMemoryStore(time);
-            Path programs = PostgresPrograms.directory();
-            members =
-                    IntStream.rangeClosed(1, size)
-                            .mapToObj(i ->
-                                    new Member(
-                                            MemberName.of("pg" + i),
-                                            root.resolve("pg" + i),
-                                            programs,
-                                            store,
-                                            time,
-                                            dynamic()))
-                            .toList();
-            for (Member member : members) {
-                member.start();
-            }
-            awaitWhole();
+            RunningCluster cluster = new RunningCluster(options);
+            running = cluster;
+            cluster.start();
+            started = true;
         } catch (IOException e) {
-            close();
             throw new UncheckedIOException(e);
-        } catch (RuntimeException | AssertionError e) {
-            close();
-            throw e;
+        } catch (SQLException e) {
+            throw new IllegalStateException("could not set up the cluster: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while starting the cluster", e);
+        } finally {
+            if (!started) {
+                close();
+            }
         }
     }
 
-    /// Uses short timeouts, so that failures are detected quickly and tests stay short.
-    private ConfigDocument dynamic() {
-        return ConfigDocument.of(
-                Map.of(
-                        "ttl",
-                        5,
-                        "loop_wait",
-                        1,
-                        "retry_timeout",
-                        1,
-                        "synchronous_mode",
-                        synchronousMode,
-                        "postgresql",
-                        Map.of(
-                                "use_pg_rewind",
-                                true,
-                                "parameters",
-                                Map.of("max_connections", 50, "shared_buffers", "16MB"))));
+    private RunningCluster running() {
+        RunningCluster cluster = running;
+        if (cluster == null) {
+            throw new IllegalStateException(
+                    "the cluster is not started; call start(), or put it in a static field with @RegisterExtension");
+        }
+        return cluster;
     }
 
     /// Returns all members, regardless of their state.
     public List<Member> members() {
-        return members;
+        RunningCluster cluster = running;
+        return cluster == null ? List.of() : cluster.members();
     }
 
     /// Returns the member that accepts writes, waiting until there is one.
     public Member primary() {
-        return Eventually.value(
-                "a member accepts writes", TIMEOUT, () -> currentPrimary().orElse(null));
+        return running().primary();
     }
 
-    private Optional<Member> currentPrimary() {
-        return members.stream().filter(Member::isPrimary).findFirst();
+    /// Returns a `jdbc:tamada:` URL that connects to the primary as `app`, an ordinary user who
+    /// owns the database `app`. It includes the password, and further parameters can follow an `&`.
+    public String tamadaUrl() {
+        return running().tamadaUrl(APPLICATION);
     }
 
-    /// Returns a multi-host JDBC URL that connects to the primary as `app`, an ordinary user who
-    /// owns the database `app`. It includes the password, and stays valid after a failover or
+    /// Like [#tamadaUrl()], as a multi-host URL for pgjdbc. It also stays valid after a failover or
     /// switchover.
     public String applicationUrl() {
-        return url(APPLICATION);
+        return running().url(APPLICATION);
     }
 
     /// Like [#applicationUrl()], for the superuser and the database `postgres`.
     public String jdbcUrl() {
-        return url(USER);
+        return running().url(USER);
     }
 
-    private String url(String userAndDatabase) {
-        return members.stream()
-                .map(member -> "127.0.0.1:" + member.port())
-                .collect(
-                        Collectors.joining(
-                                ",",
-                                "jdbc:postgresql://",
-                                "/"
-                                        + userAndDatabase
-                                        + "?user="
-                                        + userAndDatabase
-                                        + "&password="
-                                        + PASSWORD
-                                        + "&targetServerType=primary&hostRecheckSeconds=1&connectTimeout=10"));
+    /// Opens a new client of this cluster. The caller closes it.
+    public ClusterClient openClient() {
+        return ClusterClient.fromConfig(MemoryDcs.configuration())
+                .providers(DcsProviders.of(running().dcs()))
+                // The default clock would make the JVM warn about native access.
+                .time(new SystemTime.Brief(), Sleeper.REAL_TIME)
+                .open();
     }
 
     /// Performs a switchover and waits until it has completed.
     ///
     /// @return the new primary
     public Member switchover() {
-        Member before = primary();
-        return Eventually.value(
-                "a member other than " + before + " accepts writes",
-                TIMEOUT,
-                () -> {
-                    before.handOver();
-                    return currentPrimary().filter(now -> now != before).orElse(null);
-                });
+        return running().switchover();
     }
 
     /// Waits until one member accepts writes and all others are streaming. With synchronous
     /// replication, also waits until there is a synchronous standby.
     public void awaitWhole() {
-        Eventually.await(
-                "one member accepts writes and all others stream",
-                TIMEOUT,
-                () ->
-                        currentPrimary().filter(this::maySafelyBeLost).isPresent()
-                                && members.stream()
-                                        .allMatch(member ->
-                                                member.isPrimary() || member.isStreaming()));
-    }
-
-    private boolean maySafelyBeLost(Member primary) {
-        return synchronousMode.equals("off") || size == 1 || primary.hasSynchronousStandby();
+        running().awaitWhole();
     }
 
     /// Kills all agents and servers, and deletes their data.
     @Override
     public void close() {
-        members.forEach(Member::kill);
-        members = List.of();
-        Path root = directory;
-        directory = null;
-        if (root == null) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        RunningCluster cluster = running;
+        running = null;
+        if (cluster != null) {
+            cluster.close();
         }
     }
 }

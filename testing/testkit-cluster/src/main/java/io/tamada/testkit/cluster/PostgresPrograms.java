@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Locates the PostgreSQL executables on this host.
 final class PostgresPrograms {
@@ -16,10 +17,24 @@ final class PostgresPrograms {
 
     private PostgresPrograms() {}
 
+    /// Returns the chosen directory, or else the one that is found.
+    ///
+    /// @throws IllegalStateException if it has no `initdb`
+    static Path directory(@Nullable Path chosen) throws IOException {
+        if (chosen == null) {
+            return found();
+        }
+        if (!Files.isExecutable(chosen.resolve("initdb"))) {
+            throw new IllegalStateException(
+                    "there is no initdb in " + chosen + "; name the bin directory of PostgreSQL");
+        }
+        return chosen.toRealPath();
+    }
+
     /// Returns the directory of `initdb`: the first on the `PATH`, else Debian's newest version.
     ///
     /// @throws IllegalStateException if there is none
-    static Path directory() throws IOException {
+    private static Path found() throws IOException {
         List<Path> candidates = new ArrayList<>();
         for (String candidate :
                 System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {

@@ -1,0 +1,80 @@
+package io.tamada.testkit.cluster;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+
+/// An SQL script that `psql` runs in the application's database.
+///
+/// @param name a file, or a resource on the class path
+record InitScript(String name, boolean isResource) {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final String LOG = "init";
+
+    /// Returns the script as a file.
+    ///
+    /// @throws IllegalStateException if it does not exist
+    Path file(ClusterDirectory directory) throws IOException {
+        if (!isResource) {
+            Path file = Path.of(name).toAbsolutePath();
+            if (!Files.isRegularFile(file)) {
+                throw new IllegalStateException("the init script " + file + " does not exist");
+            }
+            return file;
+        }
+        ClassLoader loader =
+                Objects.requireNonNullElse(
+                        Thread.currentThread().getContextClassLoader(),
+                        InitScript.class.getClassLoader());
+        try (InputStream script = loader.getResourceAsStream(name.replaceFirst("^/", ""))) {
+            if (script == null) {
+                throw new IllegalStateException(
+                        "the init script " + name + " is not on the class path");
+            }
+            Path copy =
+                    Files.createTempDirectory(directory.root(), LOG)
+                            .resolve(Path.of(name).getFileName());
+            Files.copy(script, copy);
+            return copy;
+        }
+    }
+
+    /// Runs a script as the application's user.
+    ///
+    /// @throws IllegalStateException at the first error, with the output of `psql`
+    static void run(Path file, ClusterDirectory directory, Path programs, Member primary)
+            throws IOException, InterruptedException {
+        ProcessBuilder builder =
+                directory.command(
+                        LOG,
+                        programs.resolve("psql").toString(),
+                        "-Xqw",
+                        "--output=/dev/null",
+                        "--set=ON_ERROR_STOP=1",
+                        "--host=" + Member.HOST,
+                        "--port=" + primary.port(),
+                        "--username=" + PostgresCluster.APPLICATION,
+                        "--dbname=" + PostgresCluster.APPLICATION,
+                        "--file=" + file);
+        builder.environment().put("PGPASSWORD", PostgresCluster.PASSWORD);
+        builder.environment().put("PGCLIENTENCODING", "UTF8");
+        Process psql = builder.start();
+        try {
+            psql.getOutputStream().close();
+            if (!psql.waitFor(TIMEOUT)) {
+                throw new IllegalStateException(
+                        "the init script %s did not end within %d minutes"
+                                .formatted(file.getFileName(), TIMEOUT.toMinutes()));
+            }
+            if (psql.exitValue() != 0) {
+                throw new IllegalStateException("an init script failed: " + directory.log(LOG));
+            }
+        } finally {
+            psql.destroyForcibly();
+        }
+    }
+}

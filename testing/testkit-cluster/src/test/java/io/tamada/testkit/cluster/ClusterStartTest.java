@@ -1,0 +1,84 @@
+package io.tamada.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A cluster starts as it was asked to, or says why not.
+@Tag("integration")
+class ClusterStartTest {
+
+    private static final PostgresCluster ONE = PostgresCluster.ofMembers(1);
+
+    @TempDir private Path directory;
+
+    private static void assertRefused(PostgresCluster cluster, String... message) {
+        try (cluster) {
+            assertThatIllegalStateException()
+                    .isThrownBy(cluster::start)
+                    .withMessageContainingAll(message);
+            assertThat(cluster.members()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"work_mem, plenty", "work_men, 1MB", "port, 5999"})
+    void aParameterThatTakesNoEffectFailsTheStart(String name, String value) {
+        assertRefused(ONE.withParameter(name, value), name);
+    }
+
+    @Test
+    void anErrorInAScriptFailsTheStartWithItsLine() throws IOException {
+        Path first = Files.writeString(directory.resolve("first.sql"), "CREATE TABLE t (n int);");
+        Path second =
+                Files.writeString(directory.resolve("second.sql"), "TABLE t;\nTABLE missing;\n");
+        assertRefused(ONE.withInitScript(first).withInitScript(second), "second.sql:2", "missing");
+    }
+
+    @Test
+    void missingFilesAreNamed() {
+        assertRefused(ONE.withInitScript("none.sql"), "none.sql is not on the class path");
+        assertRefused(ONE.withInitScript(directory.resolve("none.sql")), "none.sql does not exist");
+        assertRefused(ONE.withBinaries(directory), "no initdb in " + directory);
+    }
+
+    @Test
+    void aClusterThatIsNotStartedHasNoUrl() {
+        assertThatIllegalStateException()
+                .isThrownBy(ONE::tamadaUrl)
+                .withMessageContaining("static");
+    }
+
+    @Test
+    void theChosenBinariesRun() throws Exception {
+        Path real = PostgresPrograms.directory(null);
+        try (Stream<Path> programs = Files.list(real)) {
+            for (Path program : programs.toList()) {
+                Files.createSymbolicLink(directory.resolve(program.getFileName()), program);
+            }
+        }
+        Path postgres = directory.resolve("postgres");
+        Files.delete(postgres);
+        Files.writeString(
+                postgres,
+                "#!/bin/sh\n[ \"$1\" != -D ] || echo chosen binaries >&2\nexec '%s' \"$@\"\n"
+                        .formatted(real.resolve("postgres")));
+        Files.setPosixFilePermissions(postgres, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        try (PostgresCluster cluster = ONE.withBinaries(directory)) {
+            cluster.start();
+            assertThat(cluster.primary().serverLog()).contains("chosen binaries");
+        }
+    }
+}
