@@ -8,7 +8,7 @@
   <artifactId>embed-engine</artifactId>
   <version>1</version>
 
-  <name>Example: the HA engine alone</name>
+  <name>Example: the HA engine with the stock parts</name>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
@@ -31,6 +31,14 @@
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-ha-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-pg-manager</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-rest-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>

@@ -1,139 +1,74 @@
 package example;
 
 import io.tamada.ha.HaAgent;
-import io.tamada.ha.HaNode;
-import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.ClusterSettings;
-import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
-import io.tamada.ha.time.TimeSource;
-import java.nio.file.Files;
+import io.tamada.pg.PostgresManager;
+import io.tamada.pg.PostgresSettings;
+import io.tamada.pg.guard.LeaseGuard;
+import io.tamada.rest.HttpPeerClient;
+import io.tamada.rest.PeerSettings;
+import io.tamada.rest.RestServer;
+import io.tamada.rest.RestSettings;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
-/// Runs two members on the HA engine alone, loses the leader's host, and writes to its successor.
+/// A member made of the HA engine and the stock parts, with fencing and synchronous replication.
 ///
-/// `java example.EmbedEngine DIRECTORY POSTGRES_BIN PORT` stores all files under DIRECTORY. The
-/// servers listen on PORT and PORT + 1, and the DCS on PORT + 2.
-///
-/// It passes no `watchdog` to the engine, so **nothing fences a primary whose process is frozen or
-/// killed**.
+/// `java example.EmbedEngine DIRECTORY POSTGRES_BIN PORT [OTHER_PORT...]` stores all files under
+/// DIRECTORY. PostgreSQL listens on PORT, the REST API on PORT + 1 and the DCS on PORT + 2. Each
+/// OTHER_PORT is the PORT of another member. The member runs until standard input is closed.
 public final class EmbedEngine {
 
-    private static final String SCOPE = "engine";
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final TimeSource TIME = new SystemTime();
-    private static final ConfigDocument DYNAMIC =
-            ConfigDocument.of(Map.of("ttl", 10, "loop_wait", 1, "retry_timeout", 4, "synchronous_mode", true));
-
-    private EmbedEngine() {}
-
     public static void main(String[] arguments) throws Exception {
-        Path directory = Files.createDirectories(Path.of(arguments[0]).toAbsolutePath());
-        Path programs = Path.of(arguments[1]);
+        Path directory = Path.of(arguments[0]).toAbsolutePath();
         int port = Integer.parseInt(arguments[2]);
-        String dcs = "127.0.0.1:" + (port + 2);
-        PlainPostgres first = new PlainPostgres(programs, directory.resolve("one"), port);
-        PlainPostgres second = new PlainPostgres(programs, directory.resolve("two"), port + 1);
-        Map<MemberName, HaNode> running = new ConcurrentHashMap<>();
+        var name = MemberName.of("member" + port);
+        var time = new SystemTime();
+        var dynamic = ConfigDocument.of(Map.of("ttl", 10, "loop_wait", 1, "retry_timeout", 4, "synchronous_mode", true));
+        var cluster = ClusterSettings.of(dynamic);
 
-        // One DCS server stands for those that you would run on three hosts.
-        try (DistributedConfigStore _ =
-                        open(
-                                "dcs",
-                                Map.of(
-                                        "self_addr",
-                                        dcs,
-                                        "data_dir",
-                                        directory.resolve("dcs").toString()));
-                HaAgent one = member("one", first, dcs, running);
-                HaAgent two = member("two", second, dcs, running)) {
-            one.start();
-            await("one leads", () -> isPrimary(one));
-            two.start();
-            await("two is synchronous", () -> isSynchronous(two, "two"));
-            first.sql("CREATE TABLE orders AS SELECT 1 AS id");
+        // These three have the settings of the sections restapi, postgresql and raft.
+        var rest = RestSettings.of(ConfigDocument.of(Map.of("listen", at(port + 1), "connect_address", at(port + 1))));
+        var server = PostgresSettings.of("engine", name, ConfigDocument.of(Map.of(
+                "listen", at(port), "connect_address", at(port), "bin_dir", arguments[1],
+                "data_dir", directory + "/data", "pgpass", directory + "/pgpass",
+                "parameters", Map.of("unix_socket_directories", directory.toString()),
+                "authentication", Map.of(
+                        "superuser", Map.of("username", "postgres", "password", "of-the-example"),
+                        "replication", Map.of("username", "replicator", "password", "of-the-example")))),
+                ConfigDocument.EMPTY);
+        var raft = ConfigDocument.of(Map.of("self_addr", at(port + 2), "data_dir", directory + "/dcs",
+                "partner_addrs", Stream.of(arguments).skip(3).map(other -> at(Integer.parseInt(other) + 2)).toList()));
 
-            running.remove(MemberName.of("one"));
-            one.close();
-            first.fence(Deadline.after(TIME, TIMEOUT));
-            System.out.println("the host of one is lost");
-
-            await("two leads", () -> isPrimary(two));
-            second.sql("INSERT INTO orders VALUES (2)");
-            System.out.println("rows on two: " + second.sql("SELECT count(*) FROM orders"));
-            two.stop();
-        } finally {
-            first.fence(Deadline.after(TIME, TIMEOUT));
-            second.fence(Deadline.after(TIME, TIMEOUT));
-        }
-    }
-
-    private static HaAgent member(
-            String name, PlainPostgres postgres, String dcs, Map<MemberName, HaNode> running) {
-        // The first URL is for your PeerClient, and this one needs only the member's name.
-        MemberSettings settings =
-                MemberSettings.of(MemberName.of(name), "http://" + name, postgres.connUrl());
-        HaAgent agent =
-                HaAgent.builder()
-                        .scope(SCOPE)
-                        .member(settings)
-                        .config(DYNAMIC)
-                        .time(TIME)
-                        .store(open(name, Map.of("partner_addrs", List.of(dcs))))
+        var dcs = DcsProviders.visibleTo(EmbedEngine.class.getClassLoader()).forSection("raft");
+        var postgres = new PostgresManager(server, time);
+        postgres.expect(cluster);
+        try (HaAgent agent = HaAgent.builder()
+                        .scope("engine").config(dynamic).time(time)
+                        .member(MemberSettings.of(name, rest.apiUrl(), server.connUrl()))
+                        .store(dcs.open(new DcsProvider.Context(raft, "/service", "engine", name, null, cluster.timings(), time)))
                         .postgres(postgres)
-                        .peers(new LocalPeers(running))
+                        .peers(new HttpPeerClient(PeerSettings.NONE))
+                        // Stops the primary before its lease expires, even if this JVM is killed or frozen.
+                        .watchdog(LeaseGuard.start(LeaseGuard.Mode.REQUIRED, server.dataDir(), server.serverProgram(), time))
                         .build();
-        running.put(settings.name(), agent);
-        return agent;
-    }
-
-    /// Opens the backend with the settings of its configuration section.
-    private static DistributedConfigStore open(String member, Map<String, ?> section) {
-        return DcsProviders.visibleTo(EmbedEngine.class.getClassLoader())
-                .forSection("raft")
-                .open(
-                        new DcsProvider.Context(
-                                ConfigDocument.of(section),
-                                "/service",
-                                SCOPE,
-                                MemberName.of(member),
-                                null,
-                                ClusterSettings.of(DYNAMIC).timings(),
-                                TIME));
-    }
-
-    private static boolean isPrimary(HaAgent agent) {
-        HaStatus status = agent.status();
-        return status.isLeaderAt(TIME.nanos())
-                && status.postgres() instanceof LocalPostgres.Primary;
-    }
-
-    private static boolean isSynchronous(HaAgent agent, String name) {
-        ClusterView view = agent.status().view();
-        return view != null && view.sync().value().lists(MemberName.of(name));
-    }
-
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        Deadline deadline = Deadline.after(TIME, TIMEOUT);
-        while (!condition.getAsBoolean()) {
-            if (deadline.hasPassed()) {
-                throw new IllegalStateException("timed out waiting until " + what);
-            }
-            Thread.sleep(200);
+                RestServer _ = RestServer.start(rest, agent, () -> {})) {
+            agent.listen(System.out::println);
+            agent.start();
+            System.in.readAllBytes();
+            agent.stop();
+            agent.ended().toCompletableFuture().join();
         }
-        System.out.println(what);
+    }
+
+    private static String at(int port) {
+        return "127.0.0.1:" + port;
     }
 }
