@@ -31,7 +31,8 @@
     <connection>scm:git:${home.url}.git</connection>
   </scm>
 
-  <!-- A new module is one line here and one entry in bom/pom.xml; a new backend also goes into agent-cli, ctl-cli and dist.
+  <!-- The libraries that users depend on. The profile `everything` has the other modules.
+       A new module is one line here and one entry in bom/pom.xml; a new backend also goes into agent-cli, ctl-cli and dist.
        A parallel build starts modules in this order, so those with the longest tests come first. -->
   <modules>
     <module>bom</module>
@@ -51,21 +52,6 @@
     <module>jdbc</module>
     <module>client</module>
     <module>testing/testkit-cluster</module>
-    <module>agent-cli</module>
-    <module>ctl-cli</module>
-    <module>testing/simulator</module>
-    <module>testing/benchmarks</module>
-    <module>testing/harness</module>
-    <module>testing/tools</module>
-    <module>examples/backends</module>
-    <module>examples/jdbc-pool</module>
-    <module>examples/jdbc-spring-boot</module>
-    <module>dist</module>
-    <module>examples/embed-minimal</module>
-    <module>examples/embed-engine</module>
-    <module>examples/cluster-observer</module>
-    <module>examples/junit-cluster</module>
-    <module>examples/custom-backend</module>
   </modules>
 
   <properties>
@@ -696,6 +682,78 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>everything</id>
+      <activation>
+        <property>
+          <name>!libraries</name>
+        </property>
+      </activation>
+      <modules>
+        <module>agent-cli</module>
+        <module>ctl-cli</module>
+        <module>testing/simulator</module>
+        <module>testing/benchmarks</module>
+        <module>testing/harness</module>
+        <module>testing/tools</module>
+        <module>examples/backends</module>
+        <module>examples/jdbc-pool</module>
+        <module>examples/jdbc-spring-boot</module>
+        <module>dist</module>
+        <module>examples/embed-minimal</module>
+        <module>examples/embed-engine</module>
+        <module>examples/cluster-observer</module>
+        <module>examples/junit-cluster</module>
+        <module>examples/custom-backend</module>
+      </modules>
+    </profile>
+    <!-- `mvn install -Dlibraries` installs only the libraries, with their sources and Javadoc, and builds no tests. -->
+    <profile>
+      <id>libraries</id>
+      <activation>
+        <property>
+          <name>libraries</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <license.skipAddThirdParty>true</license.skipAddThirdParty>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-shade-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- A warning that a later JDK adds must not stop an installation. -->
+              <failOnWarnings>false</failOnWarnings>
+              <additionalJOptions>
+                <option>-J-XX:TieredStopAtLevel=1</option>
+                <option>-J-XX:+UseSerialGC</option>
+              </additionalJOptions>
+            </configuration>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The linters, which dev/lint runs. They compile into a directory of their own: Maven would skip classes that a build
          without them has left, and tests may be running on those. -->
     <profile>

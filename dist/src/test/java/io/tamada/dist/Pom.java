@@ -60,10 +60,11 @@ record Pom(Element project) {
         return found.isEmpty() ? "" : found.getFirst().getTextContent().strip();
     }
 
-    List<String> texts(String list, String item) {
-        return elements(new String[] {list}, item).stream()
-                .map(element -> element.getTextContent().strip())
-                .toList();
+    /// The modules, including those of profiles.
+    List<String> modules() {
+        List<Element> all = new ArrayList<>(elements(new String[] {"modules"}, "module"));
+        all.addAll(elements(new String[] {"profiles", "profile", "modules"}, "module"));
+        return all.stream().map(element -> element.getTextContent().strip()).toList();
     }
 
     private List<Element> elements(String[] path, String name) {

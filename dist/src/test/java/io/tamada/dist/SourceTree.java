@@ -27,7 +27,7 @@ final class SourceTree {
     /// All modules of the build, in the order of the root POM, without the examples and the
     /// development tools.
     static List<Module> modules() {
-        return Pom.read(TOP).texts("modules", "module").stream()
+        return Pom.read(TOP).modules().stream()
                 .filter(folder ->
                         !folder.startsWith("examples/") && !folder.equals("testing/tools"))
                 .map(Module::new)
