@@ -3,7 +3,6 @@ package io.tamada.citus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.MemberName;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
@@ -11,9 +10,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.testkit.FakePostgres;
-import io.tamada.testkit.FakeReplication;
-import io.tamada.testkit.internal.Waiter;
+import io.tamada.testkit.internal.IdlePostgres;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +20,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // FakePostgres
 class CitusPostgresTest {
 
     /// What it doesn't pass on, the server behind it would never be asked.
@@ -35,9 +31,7 @@ class CitusPostgresTest {
     @Test
     void whoWaitsForAStopThatIsCancelledGoesOn() throws InterruptedException {
         TimeSource time = new SystemTime();
-        FakePostgres server =
-                new FakeReplication(time).server(MemberName.of("b1"), Waiter.sleeping(time));
-        server.seedPrimary();
+        IdlePostgres server = IdlePostgres.primary();
         List<String> told = new ArrayList<>();
         CitusPostgres postgres = new CitusPostgres(server, new Cancelling(told));
         assertThat(postgres.look(Deadline.after(time, Duration.ofSeconds(9))))

@@ -15,9 +15,8 @@ import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.testkit.FakeReplication;
-import io.tamada.testkit.FakeWork;
 import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.IdlePostgres;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.ManualTime;
 import io.tamada.testkit.internal.NoPeers;
@@ -65,12 +64,7 @@ class CoordinatorTest {
                                         "http://" + name + "/patroni",
                                         "postgres://" + name + "/postgres"))
                         .store(store(group, name, StoreNetwork.PERFECT))
-                        .postgres(
-                                new FakeReplication(time)
-                                        .server(
-                                                member,
-                                                waiter,
-                                                _ -> FakeWork.Course.of(Duration.ofMillis(5))))
+                        .postgres(new IdlePostgres())
                         .peers(new NoPeers())
                         .config(
                                 ConfigDocument.of(

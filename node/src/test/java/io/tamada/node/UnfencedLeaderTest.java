@@ -8,9 +8,8 @@ import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.testkit.FakeReplication;
-import io.tamada.testkit.FakeWork;
 import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.IdlePostgres;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.NoPeers;
 import io.tamada.testkit.internal.StoreNetwork;
@@ -135,12 +134,7 @@ class UnfencedLeaderTest {
                                                 Duration.ofSeconds(30),
                                                 waiter,
                                                 StoreNetwork.PERFECT))
-                        .postgres(
-                                new FakeReplication(time)
-                                        .server(
-                                                name,
-                                                waiter,
-                                                _ -> FakeWork.Course.of(Duration.ZERO)))
+                        .postgres(new IdlePostgres())
                         .peers(new NoPeers())
                         .watchdog(watchdog)
                         .build()) {

@@ -12,9 +12,8 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.testkit.FakePostgres;
-import io.tamada.testkit.FakeReplication;
 import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.IdlePostgres;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.NoPeers;
 import io.tamada.testkit.internal.StoreNetwork;
@@ -24,7 +23,6 @@ import java.util.List;
 
 /// A leader with an in-memory DCS and a simulated PostgreSQL. The other two members exist only as
 /// DCS keys.
-@SuppressWarnings("deprecation") // FakePostgres
 final class LoneLeader implements AutoCloseable {
 
     private static final Duration TTL = Duration.ofSeconds(30);
@@ -39,14 +37,12 @@ final class LoneLeader implements AutoCloseable {
         for (String other : List.of("two", "three")) {
             publish(MemberName.of(other));
         }
-        FakePostgres postgres = new FakeReplication(time).server(NAME, waiter);
-        postgres.seedPrimary();
         agent =
                 HaAgent.builder()
                         .scope("benchmark")
                         .member(MemberSettings.of(NAME, apiUrl(NAME), connUrl(NAME)))
                         .store(store.dcs(NAME, TTL, waiter, StoreNetwork.PERFECT))
-                        .postgres(postgres)
+                        .postgres(IdlePostgres.primary())
                         .peers(new NoPeers())
                         .build();
         agent.start();

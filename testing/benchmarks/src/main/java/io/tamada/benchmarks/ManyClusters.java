@@ -11,12 +11,12 @@ import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.testkit.FakePostgres;
-import io.tamada.testkit.FakeReplication;
 import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.IdlePostgres;
 import io.tamada.testkit.internal.NoPeers;
 import io.tamada.testkit.internal.Waiter;
 import java.io.IOException;
@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Prints `ready` when every cluster has a leader. It then counts lost leases and measures the read
 /// latency until data arrives on standard input.
-@SuppressWarnings("deprecation") // FakePostgres
 public final class ManyClusters {
 
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -87,18 +86,13 @@ public final class ManyClusters {
     }
 
     private List<HaAgent> cluster(String scope) {
-        FakeReplication world = new FakeReplication(time);
-        FakePostgres primary = null;
+        IdlePostgres primary = IdlePostgres.primary();
+        Upstream source = new Upstream.Member(MemberName.of("a"), "postgres://a:5432/postgres");
         List<HaAgent> agents = new ArrayList<>();
-        for (String name : List.of("a", "b", "c")) {
-            FakePostgres postgres = world.server(MemberName.of(name), waiter);
-            if (primary == null) {
-                primary = postgres;
-                postgres.seedPrimary();
-            } else {
-                postgres.seedStandbyOf(primary);
-            }
-            HaAgent agent = agent(scope, postgres);
+        for (String each : List.of("a", "b", "c")) {
+            MemberName name = MemberName.of(each);
+            HaAgent agent =
+                    agent(scope, name, agents.isEmpty() ? primary : primary.standby(name, source));
             agent.start();
             agents.add(agent);
             if (agents.size() == 1) {
@@ -111,8 +105,7 @@ public final class ManyClusters {
         return agents;
     }
 
-    private HaAgent agent(String scope, FakePostgres postgres) {
-        MemberName name = postgres.name();
+    private HaAgent agent(String scope, MemberName name, IdlePostgres postgres) {
         HaAgent agent =
                 HaAgent.builder()
                         .scope(scope)

@@ -5,45 +5,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.internal.RelayedPostgres;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.IdlePostgres;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.NoPeers;
 import io.tamada.testkit.internal.StoreNetwork;
 import io.tamada.testkit.internal.Waiter;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// People are told of what a member can't mend by itself, though its engine goes on.
 class AlarmTest {
 
-    private static final Duration QUICK = Duration.ofMillis(5);
     private static final String REFUSAL = "no pg_hba.conf entry for replication";
 
     private final TimeSource time = new SystemTime();
     private final Waiter waiter = Waiter.sleeping(time);
     private final InMemoryStore store = new InMemoryStore(time);
-    private final FakeReplication servers = new FakeReplication(time);
 
     private HaAgent agent(String name, Class<? extends PostgresTask> fails) {
-        FakeWork work =
-                task ->
-                        fails.isInstance(task)
-                                ? FakeWork.Course.failing(QUICK, REFUSAL)
-                                : FakeWork.Course.of(QUICK);
-        return agent(name, servers.server(MemberName.of(name), waiter, work));
+        return agent(name, new IdlePostgres(task -> fails.isInstance(task) ? REFUSAL : null));
     }
 
     private HaAgent agent(String name, PostgresControl server) {
@@ -104,20 +100,17 @@ class AlarmTest {
 
     @Test
     void a_server_runs_with_less_than_its_settings_say() {
-        List<String> problems = List.of("work_mem", "jit", "no_such", "lc_messages", "fsync");
-        PostgresControl real =
-                servers.server(MemberName.of("a"), waiter, _ -> FakeWork.Course.of(QUICK));
-        InvocationHandler withProblems =
-                (_, method, arguments) ->
-                        method.getName().equals("problems")
-                                ? problems
-                                : method.invoke(real, arguments);
+        List<Problem> problems =
+                Stream.of("work_mem", "jit", "no_such", "lc_messages", "fsync")
+                        .map(name -> AlarmCode.OTHER.problem(name, ""))
+                        .toList();
         PostgresControl server =
-                (PostgresControl)
-                        Proxy.newProxyInstance(
-                                PostgresControl.class.getClassLoader(),
-                                new Class<?>[] {PostgresControl.class},
-                                withProblems);
+                new RelayedPostgres(new IdlePostgres()) {
+                    @Override
+                    public List<Problem> currentProblems() {
+                        return problems;
+                    }
+                };
         try (HaAgent leader = agent("a", server)) {
             leader.start();
             Eventually.await("a leader", () -> leader.status().leaseEdgeNanos() != null);

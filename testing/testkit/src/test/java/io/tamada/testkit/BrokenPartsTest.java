@@ -13,11 +13,11 @@ import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Observation;
-import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.IdlePostgres;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.NoPeers;
 import io.tamada.testkit.internal.StoreNetwork;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
 
 /// The engine's threads when something in the program is broken: a class that can't be loaded any
 /// more because the program's files were replaced, a mistake in a part that was plugged in.
-@SuppressWarnings("deprecation") // FakePostgres
 class BrokenPartsTest {
 
     private static final MemberName NAME = MemberName.of("a");
@@ -46,17 +45,8 @@ class BrokenPartsTest {
     private final TimeSource time = new SystemTime();
     private final Waiter waiter = Waiter.sleeping(time);
     private final InMemoryStore store = new InMemoryStore(time);
-    private final FakeReplication servers = new FakeReplication(time);
 
-    private FakePostgres server(FakeWork work) {
-        return servers.server(NAME, waiter, work);
-    }
-
-    private static FakeWork.Course quick(PostgresTask task) {
-        return FakeWork.Course.of(Duration.ofMillis(5));
-    }
-
-    private HaAgentBuilder agent(FakePostgres server, Map<String, Object> config) {
+    private HaAgentBuilder agent(IdlePostgres server, Map<String, Object> config) {
         return HaAgent.builder()
                 .scope("broken")
                 .member(MemberSettings.of(NAME, "http://a/patroni", "postgres://a/postgres"))
@@ -80,8 +70,8 @@ class BrokenPartsTest {
 
     @Test
     void a_task_that_ends_with_an_error_has_ended() {
-        FakePostgres server =
-                server(_ -> {
+        IdlePostgres server =
+                new IdlePostgres(_ -> {
                     throw new NoClassDefFoundError("replaced");
                 });
         CountDownLatch told = new CountDownLatch(1);
@@ -126,8 +116,7 @@ class BrokenPartsTest {
                     @Override
                     public void close() {}
                 };
-        try (HaAgent agent =
-                agent(server(BrokenPartsTest::quick), SHORT).watchdog(broken).build()) {
+        try (HaAgent agent = agent(new IdlePostgres(), SHORT).watchdog(broken).build()) {
             agent.start();
             Eventually.await("the lease is renewed again", () -> renewals.get() > 2);
         }
@@ -137,15 +126,14 @@ class BrokenPartsTest {
     @Test
     @Tag("slow")
     void an_engine_that_can_not_decide_any_more_leaves_no_server_writable() {
-        FakePostgres server = server(BrokenPartsTest::quick);
+        IdlePostgres server = new IdlePostgres();
         try (HaAgent agent = agent(server, SHORT).build()) {
             agent.start();
             awaitLead(agent);
         }
         HaPolicy policy = new HaPolicy();
-        FakePostgres again = server.reopened();
         try (HaAgent agent =
-                agent(again, SHORT)
+                agent(server, SHORT)
                         .policy(seen -> {
                             if (leads(seen)) {
                                 throw new NoClassDefFoundError("replaced");
@@ -156,7 +144,7 @@ class BrokenPartsTest {
             agent.start();
             Eventually.await("it gives up", () -> agent.ended().toCompletableFuture().isDone());
             assertThat(agent.ended().toCompletableFuture()).isCompletedWithValue(4);
-            assertThat(again.isWritable()).isFalse();
+            assertThat(server.isWritable()).isFalse();
         }
     }
 
@@ -168,7 +156,7 @@ class BrokenPartsTest {
         Map<String, Object> patient =
                 Map.of("ttl", 7200L, "loop_wait", 3600L, "retry_timeout", 10L);
         try (HaAgent agent =
-                agent(server(BrokenPartsTest::quick), patient)
+                agent(new IdlePostgres(), patient)
                         .policy(seen -> {
                             if (!seen.requests().isEmpty() && breaks.compareAndSet(true, false)) {
                                 throw new IllegalStateException("broken once");
@@ -190,7 +178,7 @@ class BrokenPartsTest {
     @Test
     void what_a_listener_throws_is_ignored() {
         CountDownLatch leads = new CountDownLatch(1);
-        FakePostgres server = server(BrokenPartsTest::quick);
+        IdlePostgres server = new IdlePostgres();
         try (HaAgent agent = agent(server, SHORT).build()) {
             agent.listen(_ -> {
                 throw new AssertionError("a listener's own");
@@ -207,7 +195,7 @@ class BrokenPartsTest {
 
     @Test
     void what_a_journal_throws_is_ignored() {
-        FakePostgres server = server(BrokenPartsTest::quick);
+        IdlePostgres server = new IdlePostgres();
         try (HaAgent agent =
                 agent(server, SHORT)
                         .journal(_ -> {
@@ -221,7 +209,7 @@ class BrokenPartsTest {
 
     @Test
     void an_agent_ends_though_a_part_of_it_does_not_close() {
-        FakePostgres server = server(BrokenPartsTest::quick);
+        IdlePostgres server = new IdlePostgres();
         HaAgent agent =
                 agent(server, SHORT)
                         .peers(
@@ -245,15 +233,15 @@ class BrokenPartsTest {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch closed = new CountDownLatch(1);
         CompletableFuture<Boolean> inTime = new CompletableFuture<>();
-        FakePostgres server =
-                server(task -> {
+        IdlePostgres server =
+                new IdlePostgres(task -> {
                     begun.countDown();
                     try {
                         new CountDownLatch(1).await();
                     } catch (InterruptedException e) {
                         inTime.complete(!isClosedSoon(closed));
                     }
-                    return quick(task);
+                    return null;
                 });
         HaAgent agent =
                 agent(server, SHORT)
@@ -282,7 +270,7 @@ class BrokenPartsTest {
 
     @Test
     void a_request_that_comes_after_the_end_is_refused() {
-        HaAgent agent = agent(server(BrokenPartsTest::quick), SHORT).build();
+        HaAgent agent = agent(new IdlePostgres(), SHORT).build();
         agent.close();
         assertThat(
                         agent.request(new OperatorRequest.CancelScheduledRestart())

@@ -6,10 +6,10 @@ import io.tamada.ha.HaAgent;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.IdlePostgres;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.NoPeers;
 import io.tamada.testkit.internal.StoreNetwork;
@@ -18,7 +18,6 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /// `close()` after `stop()` must not abort the shutdown, as it does without `stop()`.
-@SuppressWarnings("deprecation") // FakePostgres
 class CloseAfterStopTest {
 
     private static final MemberName NAME = MemberName.of("a");
@@ -26,15 +25,8 @@ class CloseAfterStopTest {
     private final TimeSource time = new SystemTime();
     private final Waiter waiter = Waiter.sleeping(time);
     private final InMemoryStore store = new InMemoryStore(time);
-    private final FakePostgres server =
-            new FakeReplication(time)
-                    .server(
-                            NAME,
-                            waiter,
-                            task ->
-                                    FakeWork.Course.of(
-                                            Duration.ofMillis(
-                                                    task instanceof PostgresTask.Stop ? 500 : 5)));
+    private final IdlePostgres server =
+            new IdlePostgres(IdlePostgres.Work.taking(Duration.ofMillis(300)));
 
     private HaAgent leader() {
         HaAgent agent =

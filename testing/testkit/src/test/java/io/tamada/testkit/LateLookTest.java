@@ -17,6 +17,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.IdlePostgres;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.NoPeers;
 import io.tamada.testkit.internal.StoreNetwork;
@@ -31,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /// The engine's threads on a slow machine: a task ends while the server is being looked at.
-@SuppressWarnings("deprecation") // FakePostgres
 class LateLookTest {
 
     private static final Duration TTL = Duration.ofSeconds(30);
@@ -45,9 +45,7 @@ class LateLookTest {
 
     @Test
     void whatWasSeenBeforeATaskEndedIsNotTakenForItsResult() {
-        FakePostgres server =
-                new FakeReplication(time)
-                        .server(NAME, waiter, _ -> FakeWork.Course.of(Duration.ofMillis(50)));
+        IdlePostgres server = new IdlePostgres(IdlePostgres.Work.taking(Duration.ofMillis(50)));
         try (HaAgent agent =
                 HaAgent.builder()
                         .scope("late")

@@ -5,6 +5,7 @@ import io.tamada.ha.HaAgentBuilder;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.testkit.internal.IdlePostgres;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.NoPeers;
 import io.tamada.testkit.internal.StoreNetwork;
@@ -30,9 +31,7 @@ final class LoneAgent {
                                         Duration.ofSeconds(30),
                                         waiter,
                                         StoreNetwork.PERFECT))
-                .postgres(
-                        new FakeReplication(time)
-                                .server(member.name(), waiter, _ -> FakeWork.Course.of(work)))
+                .postgres(new IdlePostgres(IdlePostgres.Work.taking(work)))
                 .peers(new NoPeers());
     }
 }

@@ -14,6 +14,7 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.IdlePostgres;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.NoPeers;
 import io.tamada.testkit.internal.StoreNetwork;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An engine that hangs, and no guard: the thread that renews the lease stops PostgreSQL.
-@SuppressWarnings("deprecation") // FakePostgres
 class SecondLineTest {
 
     private static final MemberName NAME = MemberName.of("a");
@@ -35,9 +35,7 @@ class SecondLineTest {
     private final SleepyClock time = new SleepyClock();
     private final Waiter waiter = Waiter.sleeping(time);
     private final InMemoryStore store = new InMemoryStore(time);
-    private final FakePostgres server =
-            new FakeReplication(time)
-                    .server(NAME, waiter, _ -> FakeWork.Course.of(Duration.ofMillis(5)));
+    private final IdlePostgres server = new IdlePostgres();
     private final HaPolicy policy = new HaPolicy();
     private final CountDownLatch hangs = new CountDownLatch(1);
 
@@ -61,12 +59,12 @@ class SecondLineTest {
         }
     }
 
-    private HaAgent agent(FakePostgres control, long ttl, boolean hanging) {
+    private HaAgent agent(long ttl, boolean hanging) {
         return HaAgent.builder()
                 .scope("hangs")
                 .member(MemberSettings.of(NAME, "http://a/patroni", "postgres://a/postgres"))
                 .store(store.dcs(NAME, Duration.ofSeconds(ttl), waiter, StoreNetwork.PERFECT))
-                .postgres(control)
+                .postgres(server)
                 .peers(new NoPeers())
                 .time(time)
                 .config(ConfigDocument.of(Map.of("ttl", ttl, "loop_wait", 1L, "retry_timeout", 1L)))
@@ -89,46 +87,45 @@ class SecondLineTest {
     }
 
     /// Makes a cluster, and leaves its server running without an agent.
-    private FakePostgres primary(long ttl) {
-        try (HaAgent agent = agent(server, ttl, false)) {
+    private void primary(long ttl) {
+        try (HaAgent agent = agent(ttl, false)) {
             agent.start();
             Eventually.await(
                     "it leads",
                     () -> agent.status().leaseEdgeNanos() != null && server.isWritable());
         }
-        return server.reopened();
     }
 
     /// It has not told anybody yet that its server is a primary.
     @Test
     @Tag("slow")
     void an_engine_that_hangs_in_its_first_turn_as_leader() {
-        FakePostgres again = primary(3);
-        try (HaAgent agent = agent(again, 3, true)) {
+        primary(3);
+        try (HaAgent agent = agent(3, true)) {
             agent.start();
             Eventually.await("the engine hangs", () -> hangs.getCount() == 0);
-            Eventually.await("the server is stopped", () -> !again.isWritable());
+            Eventually.await("the server is stopped", () -> !server.isWritable());
         }
     }
 
     /// When the machine wakes up the lease has ended long ago.
     @Test
     void a_machine_that_slept_through_the_end_of_the_lease() {
-        FakePostgres again = primary(100);
-        try (HaAgent agent = agent(again, 100, true)) {
+        primary(100);
+        try (HaAgent agent = agent(100, true)) {
             agent.start();
             Eventually.await("the engine hangs", () -> hangs.getCount() == 0);
-            assertThat(again.isWritable()).isTrue();
+            assertThat(server.isWritable()).isTrue();
             time.sleep(Duration.ofHours(1));
-            Eventually.await("the server is stopped", () -> !again.isWritable());
+            Eventually.await("the server is stopped", () -> !server.isWritable());
         }
     }
 
     /// Another may lead at once, long before the time that was granted is over.
     @Test
     void a_lease_that_the_store_refuses_to_renew() {
-        FakePostgres again = primary(100);
-        try (HaAgent agent = agent(again, 100, true)) {
+        primary(100);
+        try (HaAgent agent = agent(100, true)) {
             agent.start();
             Eventually.await("the engine hangs", () -> hangs.getCount() == 0);
             for (Entry entry : store.entries()) {
@@ -137,7 +134,7 @@ class SecondLineTest {
                 }
             }
             time.sleep(Duration.ofSeconds(40));
-            Eventually.await("the server is stopped", () -> !again.isWritable());
+            Eventually.await("the server is stopped", () -> !server.isWritable());
         }
     }
 }
