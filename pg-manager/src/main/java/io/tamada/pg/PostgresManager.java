@@ -8,10 +8,8 @@ import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.StorageFault;
@@ -506,7 +504,7 @@ public final class PostgresManager implements PostgresControl {
         return all;
     }
 
-    /// Returns [DataFacts#location] as it is now. Unlike [#dataFacts], it needs no earlier probe.
+    /// Returns [DataFacts#location] as it is now. Unlike [#facts], it needs no earlier probe.
     public Set<String> location() {
         return location(instance);
     }
@@ -524,11 +522,6 @@ public final class PostgresManager implements PostgresControl {
     }
 
     @Override
-    public DataFacts dataFacts() {
-        return dataFacts;
-    }
-
-    @Override
     public @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
             throws InterruptedException {
         LocalPostgres asked = positions.recheck(instance, seen, by);
@@ -540,13 +533,14 @@ public final class PostgresManager implements PostgresControl {
     }
 
     @Override
-    public boolean commitsWait() {
-        return standbys.commitsWait();
-    }
-
-    @Override
     public PostgresFacts facts() {
-        return PostgresFacts.builder(this)
+        return PostgresFacts.builder()
+                .storageFault(storageFault())
+                .missingWal(walDetector.missing())
+                .data(dataFacts)
+                .health(health.health())
+                .origin(origin.current())
+                .commitsWait(standbys.commitsWait())
                 .asynchronousDefaults(look.hasAsynchronousDefaults())
                 .recoveryConflict(look.hasRecoveryConflict())
                 .copied(copied)
@@ -569,13 +563,7 @@ public final class PostgresManager implements PostgresControl {
         scripts.call(instance.settings, event, role);
     }
 
-    @Override
-    public ServerHealth health() {
-        return health.health();
-    }
-
-    @Override
-    public @Nullable StorageFault storageFault() {
+    private @Nullable StorageFault storageFault() {
         StorageFault disk = storage.fault();
         String detached = instance.postmaster.fault();
         if (detached == null) {
@@ -586,16 +574,6 @@ public final class PostgresManager implements PostgresControl {
         long since = Objects.requireNonNullElse(detachedSinceNanos, now);
         detachedSinceNanos = since;
         return new StorageFault(detached, true, Duration.ofNanos(now - since), true);
-    }
-
-    @Override
-    public @Nullable MissingWal missingWal() {
-        return walDetector.missing();
-    }
-
-    @Override
-    public List<String> problems() {
-        return currentProblems().stream().map(Problem::text).toList();
     }
 
     @Override
@@ -653,11 +631,6 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public void expectArchiveNeed(ArchiveNeed need) {
         promotionArchive.expect(need);
-    }
-
-    @Override
-    public @Nullable TimelineOrigin timelineOrigin() {
-        return origin.current();
     }
 
     @Override

@@ -245,7 +245,7 @@ class ArchiveDeliveryTest extends ServerFixture {
         var _ = two.primary();
         two.manager.storeTimelineOrigin(
                 new TimelineOrigin(
-                        two.manager.dataFacts().lineage().promotions().getLast(), false));
+                        two.manager.facts().data().lineage().promotions().getLast(), false));
         Path statuses = two.site().data.walDirectory().resolve("archive_status");
         assertThat(statuses.resolve("00000002.history.ready")).exists();
 
@@ -304,7 +304,7 @@ class ArchiveDeliveryTest extends ServerFixture {
                     check.update(
                             instance,
                             seen,
-                            two.manager.dataFacts().history(),
+                            two.manager.facts().data().history(),
                             ClusterSettings.of(
                                     ConfigDocument.of(Map.of("archived_timeline", confirmed))));
                     return check.problems();

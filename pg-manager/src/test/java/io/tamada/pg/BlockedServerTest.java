@@ -116,7 +116,7 @@ class BlockedServerTest extends ServerFixture {
                 "the alarm",
                 () -> {
                     one.apply(new PostgresOrder.StartCheckpoint());
-                    return one.manager.problems().toString().contains("is making no progress");
+                    return one.problems().toString().contains("is making no progress");
                 });
         assertThat(one.sql(CHECKPOINTS)).isEqualTo("1");
     }
@@ -264,7 +264,7 @@ class BlockedServerTest extends ServerFixture {
         two.await(
                 "the stall",
                 _ -> {
-                    ServerHealth.Progress progress = two.manager.health().progress();
+                    ServerHealth.Progress progress = two.manager.facts().health().progress();
                     return progress != null && progress.stalled().toSeconds() >= 3;
                 });
 

@@ -319,7 +319,7 @@ class BusyServerTest extends ServerFixture {
             one.await(
                     "several checks",
                     _ -> {
-                        var failure = one.manager.health().connections();
+                        var failure = one.manager.facts().health().connections();
                         assertThat(failure == null ? null : failure.cause())
                                 .isNotEqualTo(Cause.NOT_ACCEPTING);
                         return failure != null

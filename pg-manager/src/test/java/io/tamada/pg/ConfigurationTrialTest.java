@@ -43,7 +43,7 @@ class ConfigurationTrialTest extends ServerFixture {
         one.bootstrap();
         one.configure(Map.of());
         // This starts the periodic work.
-        assertThat(one.manager.storageFault()).isNull();
+        assertThat(one.manager.facts().storageFault()).isNull();
         return one;
     }
 
@@ -164,7 +164,7 @@ class ConfigurationTrialTest extends ServerFixture {
         one.configure(strict);
         assertThat(one.apply(new PostgresOrder.SetSynchronousStandbys("\"two\"")))
                 .isEqualTo(OrderResult.DONE);
-        assertThat(one.manager.problems()).isEmpty();
+        assertThat(one.problems()).isEmpty();
 
         assertThat(failure(one.run(RESTART))).contains("previous configuration", "shared memory");
 
@@ -189,7 +189,7 @@ class ConfigurationTrialTest extends ServerFixture {
         hasFallenBack.run();
 
         change(one, Map.of());
-        assertThat(one.manager.problems()).isEmpty();
+        assertThat(one.problems()).isEmpty();
         assertThat(pending(one)).isEmpty();
     }
 
@@ -224,7 +224,7 @@ class ConfigurationTrialTest extends ServerFixture {
         Files.move(folder.resolve("wal"), wal);
         one.succeed(START);
         assertThat(one.sql("SHOW shared_buffers")).isEqualTo("20MB");
-        assertThat(one.manager.problems()).isEmpty();
+        assertThat(one.problems()).isEmpty();
     }
 
     @Test
@@ -255,7 +255,7 @@ class ConfigurationTrialTest extends ServerFixture {
         one.section.put("pg_hba", List.of(others));
         one.section.put("trial_start", false);
         change(one, Map.of());
-        assertThat(one.manager.problems()).isEmpty();
+        assertThat(one.problems()).isEmpty();
         assertThat(one.data().resolve("pg_hba.conf")).content().doesNotContain("replication");
     }
 
@@ -276,7 +276,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
         one.section.put("pg_hba", List.of("local all all md5", replication));
         change(one, Map.of());
-        assertThat(one.manager.problems()).isEmpty();
+        assertThat(one.problems()).isEmpty();
         change(one, Map.of("unix_socket_directories", ""));
         assertThat(alarms(one, "configuration_rejected"))
                 .singleElement()
@@ -322,7 +322,7 @@ class ConfigurationTrialTest extends ServerFixture {
                         one.sql("SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'"),
                         "plpgsql.so"));
 
-        TestServer.awaitTrue("another trial", () -> one.manager.problems().isEmpty());
+        TestServer.awaitTrue("another trial", () -> one.problems().isEmpty());
     }
 
     @Test
@@ -368,7 +368,7 @@ class ConfigurationTrialTest extends ServerFixture {
                 "it is installed", () -> one.manager.pendingRestart(synchronous).isPresent());
         assertThat(one.manager.pendingRestart(ClusterSettings.DEFAULT)).isEmpty();
         assertThat(one.sql("SHOW work_mem")).isEqualTo("7MB");
-        assertThat(one.manager.problems()).isEmpty();
+        assertThat(one.problems()).isEmpty();
         one.succeed(RESTART);
     }
 

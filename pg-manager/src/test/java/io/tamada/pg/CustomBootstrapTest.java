@@ -191,7 +191,7 @@ class CustomBootstrapTest {
 
         made.restartAgent();
         made.stopped();
-        assertThat(made.manager.dataFacts().interrupted())
+        assertThat(made.manager.facts().data().interrupted())
                 .isEqualTo(DataFacts.Interrupted.BOOTSTRAP);
         made.succeed(new PostgresTask.Initialize());
         made.await("the end of recovery", s -> s instanceof LocalPostgres.Primary);
@@ -200,7 +200,8 @@ class CustomBootstrapTest {
         assertThat(folder.resolve("arguments")).as("the method ran again").doesNotExist();
         assertThat(made.sql("SELECT max(x) FROM public.t")).isEqualTo("1");
         made.primary();
-        assertThat(made.manager.dataFacts().interrupted()).isEqualTo(DataFacts.Interrupted.NOTHING);
+        assertThat(made.manager.facts().data().interrupted())
+                .isEqualTo(DataFacts.Interrupted.NOTHING);
     }
 
     @Test
@@ -257,7 +258,8 @@ class CustomBootstrapTest {
         made.restartAgent();
 
         made.stopped();
-        assertThat(made.manager.dataFacts().interrupted()).isEqualTo(DataFacts.Interrupted.NOTHING);
+        assertThat(made.manager.facts().data().interrupted())
+                .isEqualTo(DataFacts.Interrupted.NOTHING);
         made.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
         assertThat(made.sql("SELECT x FROM public.t")).isEqualTo("1");
     }

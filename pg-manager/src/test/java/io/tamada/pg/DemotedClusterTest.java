@@ -62,7 +62,7 @@ class DemotedClusterTest extends ServerFixture {
 
         assertThat(old.run(DEMOTE)).isInstanceOf(TaskResult.Failed.class);
 
-        assertThat(old.manager.problems())
+        assertThat(old.problems())
                 .singleElement()
                 .asString()
                 .startsWith(MemberStatus.NOT_ARCHIVED)

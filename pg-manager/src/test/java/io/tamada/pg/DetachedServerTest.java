@@ -128,7 +128,7 @@ class DetachedServerTest extends ServerFixture {
             assertPathIsLeftAlone();
         } else if (!way.lasts) {
             assertThat(server.look()).isInstanceOf(LocalPostgres.Stopped.class);
-            assertThat(server.manager.storageFault()).isNull();
+            assertThat(server.manager.facts().storageFault()).isNull();
             Detachment.run(folder, "chmod 700 volume/data");
             server.succeed(START);
         }
@@ -233,7 +233,7 @@ class DetachedServerTest extends ServerFixture {
         assertUnseen();
         Detachment.run(folder, "mv old volume");
         assertThat(server.primary()).isNotNull();
-        assertThat(server.manager.storageFault()).isNull();
+        assertThat(server.manager.facts().storageFault()).isNull();
 
         Detachment.PARENT_RENAMED.happenIn(folder);
         assertThat(server.manager.fence(server.soon())).isTrue();
@@ -241,7 +241,7 @@ class DetachedServerTest extends ServerFixture {
         assertPathIsLeftAlone();
         Detachment.run(folder, "mv old volume");
         server.succeed(START);
-        assertThat(server.manager.storageFault()).isNull();
+        assertThat(server.manager.facts().storageFault()).isNull();
     }
 
     @Test
@@ -261,7 +261,7 @@ class DetachedServerTest extends ServerFixture {
         server.succeed(
                 new PostgresTask.StartStandby(primary.upstream(), false, TestServer.PATIENCE));
         server.awaitStreaming();
-        assertThat(server.manager.storageFault()).isNull();
+        assertThat(server.manager.facts().storageFault()).isNull();
     }
 
     @Test
@@ -343,7 +343,9 @@ class DetachedServerTest extends ServerFixture {
         assertThat(server.look())
                 .isInstanceOf(LocalPostgres.Unresponsive.class)
                 .matches(seen -> seen.mayAcceptWrites() && seen.control() == null);
-        assertThat(server.manager.storageFault()).isNotNull().matches(StorageFault::detached);
+        assertThat(server.manager.facts().storageFault())
+                .isNotNull()
+                .matches(StorageFault::detached);
     }
 
     private void assertPathIsLeftAlone() throws Exception {
@@ -353,7 +355,9 @@ class DetachedServerTest extends ServerFixture {
                 .isInstanceOfSatisfying(
                         LocalPostgres.NoData.class,
                         seen -> assertThat(seen.problem()).contains("tamadactl reinit"));
-        assertThat(server.manager.storageFault()).isNotNull().matches(StorageFault::detached);
+        assertThat(server.manager.facts().storageFault())
+                .isNotNull()
+                .matches(StorageFault::detached);
         Upstream source = server.upstream();
         for (PostgresTask task :
                 List.of(

@@ -227,7 +227,7 @@ class FallbackLimitsTest extends ServerFixture {
         one.section.remove("pg_hba");
         change(one, Map.of());
         // This starts the periodic work.
-        assertThat(one.manager.storageFault()).isNull();
+        assertThat(one.manager.facts().storageFault()).isNull();
         Files.write(directory.resolve("pg_hba.conf"), REVOKED);
         TestServer.awaitTrue(
                 "a new copy",

@@ -91,8 +91,8 @@ class MissingWalTest {
     }
 
     private MissingWal missing() {
-        standby.await("WAL to be missed", _ -> standby.manager.missingWal() != null);
-        return Objects.requireNonNull(standby.manager.missingWal());
+        standby.await("WAL to be missed", _ -> standby.manager.facts().missingWal() != null);
+        return Objects.requireNonNull(standby.manager.facts().missingWal());
     }
 
     @Test
@@ -101,7 +101,7 @@ class MissingWalTest {
                 .isEqualTo(OrderResult.DONE);
         standby.await("detached", s -> s instanceof LocalPostgres.Standby b && !b.isStreaming());
         primaryThrowsWalAway();
-        assertThat(standby.manager.missingWal()).isNull();
+        assertThat(standby.manager.facts().missingWal()).isNull();
 
         assertThat(standby.apply(new PostgresOrder.Follow(primary.upstream(), false)))
                 .isEqualTo(OrderResult.DONE);
@@ -112,7 +112,7 @@ class MissingWalTest {
         standby.succeed(
                 new PostgresTask.StartStandby(primary.upstream(), false, TestServer.PATIENCE));
         standby.awaitStreaming();
-        assertThat(standby.manager.missingWal()).isNull();
+        assertThat(standby.manager.facts().missingWal()).isNull();
     }
 
     @Test

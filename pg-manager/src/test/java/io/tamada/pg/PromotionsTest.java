@@ -24,7 +24,7 @@ class PromotionsTest extends ServerFixture {
 
     private static Lineage lineage(TestServer server) {
         server.look();
-        return server.manager.dataFacts().lineage();
+        return server.manager.facts().data().lineage();
     }
 
     private static void promote(TestServer server, Timeline... skipped) {
@@ -82,13 +82,13 @@ class PromotionsTest extends ServerFixture {
         one.succeed(new PostgresTask.StartStandby(two.upstream(), false, TestServer.PATIENCE));
         one.await(
                 "the identity of its primary",
-                _ -> one.manager.dataFacts().lineage().equals(second));
+                _ -> one.manager.facts().data().lineage().equals(second));
 
         // A clone has no WAL from the promotion.
         Path saved = two.data().resolve("tamada.history");
         two.await(
                 "the saved lineage",
-                _ -> two.manager.storageFault() == null && Files.exists(saved));
+                _ -> two.manager.facts().storageFault() == null && Files.exists(saved));
         switchWal(two);
         three.succeed(new PostgresTask.Reinitialize(two.upstream(), false));
         three.succeed(new PostgresTask.StartStandby(two.upstream(), false, TestServer.PATIENCE));

@@ -548,7 +548,7 @@ class RealPostgresTest extends ServerFixture {
                         libraries));
         one.manager.settings(one.settings());
         one.configure(Map.of());
-        assertThat(one.manager.problems())
+        assertThat(one.problems())
                 .singleElement()
                 .asString()
                 .contains("shared_preload_libraries", "could not access file \"gone\"");

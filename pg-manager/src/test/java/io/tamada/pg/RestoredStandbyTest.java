@@ -154,7 +154,7 @@ class RestoredStandbyTest extends ServerFixture {
         restored.await(
                 "a stall",
                 _ ->
-                        restored.manager.health().progress()
+                        restored.manager.facts().health().progress()
                                         instanceof ServerHealth.Progress(_, Duration stalled)
                                 && stalled.toSeconds() >= 6);
     }

@@ -136,11 +136,12 @@ class RewindTest extends ServerFixture {
         Files.setPosixFilePermissions(blocked, PosixFilePermissions.fromString("r--------"));
         TaskResult result = old.run(new PostgresTask.Rewind(leader.upstream()));
         assertThat(((TaskResult.Failed) result).problem()).contains("pg_filenode.map");
-        assertThat(old.manager.problems()).anyMatch(alarm -> alarm.contains("pg_filenode.map"));
+        assertThat(old.problems()).anyMatch(alarm -> alarm.contains("pg_filenode.map"));
 
         old.restartAgent();
         old.stopped();
-        assertThat(old.manager.dataFacts().interrupted()).isEqualTo(DataFacts.Interrupted.REWIND);
+        assertThat(old.manager.facts().data().interrupted())
+                .isEqualTo(DataFacts.Interrupted.REWIND);
         result =
                 old.run(
                         new PostgresTask.StartStandby(

@@ -55,7 +55,7 @@ class ServerCareTest extends ServerFixture {
             file.setLength(size);
         }
 
-        assertThat(one.manager.storageFault()).isNull();
+        assertThat(one.manager.facts().storageFault()).isNull();
 
         TestServer.awaitTrue("a small file", () -> log.toFile().length() < size);
         assertThat(folder.resolve("server.log.1")).hasSize(32 << 20);

@@ -241,9 +241,9 @@ class ServerReadBackTest extends ServerFixture {
         Files.writeString(pem, Files.readString(authority.sign("new", "127.0.0.1").both()));
         server.await(
                 "the alarm",
-                _ -> server.manager.problems().toString().contains("PostgreSQL presents expired"));
+                _ -> server.problems().toString().contains("PostgreSQL presents expired"));
         server.sql("SELECT pg_reload_conf()");
-        server.await("its end", _ -> server.manager.problems().isEmpty());
+        server.await("its end", _ -> server.problems().isEmpty());
 
         // The successor is valid for ten days.
         time.setWall(Instant.now().plus(Duration.ofDays(9).plusHours(6)));

@@ -7,6 +7,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.Timeline;
@@ -235,12 +236,17 @@ public final class TestServer implements AutoCloseable {
         return seen;
     }
 
+    /// The texts of the manager's current problems.
+    List<String> problems() {
+        return manager.currentProblems().stream().map(Problem::text).toList();
+    }
+
     /// Looks until new connections fail for this cause; null for until they succeed.
     void awaitConnections(@Nullable Cause cause) {
         await(
                 "connections to be " + cause,
                 _ -> {
-                    ServerHealth.ConnectionFailure failure = manager.health().connections();
+                    ServerHealth.ConnectionFailure failure = manager.facts().health().connections();
                     return cause == (failure == null ? null : failure.cause());
                 });
     }

@@ -30,7 +30,8 @@ class UsersSettingsTest extends ServerFixture {
         Files.delete(file);
 
         standby.await(
-                "the file", _ -> standby.manager.storageFault() == null && Files.exists(file));
+                "the file",
+                _ -> standby.manager.facts().storageFault() == null && Files.exists(file));
         assertThat(file).hasContent(content);
     }
 

@@ -67,7 +67,7 @@ class WrongSurroundingsTest {
     private void keepsRunning(String... told) {
         one.manager.readFilesAgain();
         one.configure(Map.of());
-        assertThat(one.manager.problems()).singleElement().asString().contains(told);
+        assertThat(one.problems()).singleElement().asString().contains(told);
         long server = one.postmasterPid();
 
         TaskResult result = one.run(RESTART);
@@ -93,7 +93,7 @@ class WrongSurroundingsTest {
         change("parameters", wrong);
         one.configure(Map.of());
 
-        assertThat(one.manager.problems())
+        assertThat(one.problems())
                 .hasSize(2)
                 .anyMatch(
                         p -> p.contains("parameters.no_such: unrecognized configuration parameter"))
@@ -105,7 +105,7 @@ class WrongSurroundingsTest {
 
         change("parameters", right);
         one.configure(Map.of());
-        assertThat(one.manager.problems()).isEmpty();
+        assertThat(one.problems()).isEmpty();
     }
 
     @Test
@@ -124,7 +124,7 @@ class WrongSurroundingsTest {
 
         startsAgain();
         assertThat(one.sql("SHOW shared_preload_libraries")).isEmpty();
-        assertThat(one.manager.problems()).singleElement().asString().contains("no_such_library");
+        assertThat(one.problems()).singleElement().asString().contains("no_such_library");
     }
 
     @Test
@@ -138,7 +138,7 @@ class WrongSurroundingsTest {
 
         startsAgain();
 
-        assertThat(one.manager.problems())
+        assertThat(one.problems())
                 .singleElement()
                 .asString()
                 .contains("postgresql.recovery_conf.recovery_min_apply_delay", "'5 parsecs'");
@@ -184,8 +184,8 @@ class WrongSurroundingsTest {
         Files.delete(programs);
         Files.createSymbolicLink(programs, UnpackedServer.ofThisMachine());
         // Asked first, it begins to look around now and then.
-        assertThat(one.manager.storageFault()).isNull();
-        TestServer.awaitTrue("the end of it", () -> one.manager.problems().isEmpty());
+        assertThat(one.manager.facts().storageFault()).isNull();
+        TestServer.awaitTrue("the end of it", () -> one.problems().isEmpty());
         one.succeed(RESTART);
     }
 
@@ -219,21 +219,21 @@ class WrongSurroundingsTest {
                                 .toString()));
         one.bootstrap();
         TestServer.awaitTrue("the callback", () -> Files.exists(begun));
-        TestServer.awaitTrue("somebody to be told", () -> !one.manager.problems().isEmpty());
-        assertThat(one.manager.problems())
+        TestServer.awaitTrue("somebody to be told", () -> !one.problems().isEmpty());
+        assertThat(one.problems())
                 .singleElement()
                 .asString()
                 .startsWith("postgresql.callbacks.on_start is still running");
         Object all = Objects.requireNonNull(one.section.put("callbacks", Map.of()));
         one.manager.settings(one.settings());
-        assertThat(one.manager.problems()).isEmpty();
+        assertThat(one.problems()).isEmpty();
         one.section.put("callbacks", all);
         one.manager.settings(one.settings());
 
         one.succeed(STOP);
 
         TestServer.awaitTrue("the next one", () -> Files.exists(folder.resolve("next")));
-        TestServer.awaitTrue("its success", () -> one.manager.problems().isEmpty());
+        TestServer.awaitTrue("its success", () -> one.problems().isEmpty());
         startsAgain();
     }
 

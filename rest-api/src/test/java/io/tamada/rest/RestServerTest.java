@@ -22,6 +22,7 @@ import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
@@ -88,7 +89,17 @@ class RestServerTest {
         write(node.store, member(PG0));
         write(other, member(PG1));
         node.peerAnswers.put(
-                PG1, new PeerAnswer.Answered(true, Lsn.of(7), null, Tags.NONE, false, null, false));
+                PG1,
+                new PeerAnswer.Answered(
+                        true,
+                        Lsn.of(7),
+                        null,
+                        Tags.NONE,
+                        false,
+                        null,
+                        false,
+                        Lineage.UNKNOWN,
+                        Set.of()));
         node.look();
     }
 
@@ -554,7 +565,9 @@ class RestServerTest {
                         new Tags(Map.of("nofailover", true)),
                         false,
                         null,
-                        false));
+                        false,
+                        Lineage.UNKNOWN,
+                        Set.of()));
         assertThat(post("/switchover", "{\"leader\": \"pg0\"}").body())
                 .isEqualTo("switchover is not possible: no good candidates have been found");
         node.peerAnswers.clear();

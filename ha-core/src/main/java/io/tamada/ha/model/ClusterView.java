@@ -43,32 +43,6 @@ public record ClusterView(
         problems = java.util.List.copyOf(problems);
     }
 
-    /// Creates a view without the record of an upgrade.
-    public ClusterView(
-            Initialization initialization,
-            @Nullable Versioned<ConfigDocument> config,
-            LeaderKey leader,
-            Map<MemberName, MemberStatus> members,
-            ClusterStatus status,
-            Versioned<SyncState> sync,
-            @Nullable Versioned<FailoverRequest> failover,
-            @Nullable TimelineHistory history,
-            Versioned<FailsafeList> failsafe,
-            java.util.List<String> problems) {
-        this(
-                initialization,
-                config,
-                leader,
-                members,
-                status,
-                sync,
-                failover,
-                history,
-                failsafe,
-                problems,
-                null);
-    }
-
     public @Nullable MemberStatus member(MemberName name) {
         return members.get(name);
     }

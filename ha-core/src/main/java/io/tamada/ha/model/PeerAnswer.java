@@ -37,27 +37,6 @@ public sealed interface PeerAnswer {
             obstacles = Set.copyOf(Objects.requireNonNullElse(obstacles, Set.of()));
         }
 
-        /// Creates the response of a member that reports neither a lineage nor obstacles.
-        public Answered(
-                boolean inRecovery,
-                Lsn position,
-                @Nullable Timeline timeline,
-                Tags tags,
-                boolean watchdogFailed,
-                @Nullable String leaseGeneration,
-                boolean replaying) {
-            this(
-                    inRecovery,
-                    position,
-                    timeline,
-                    tags,
-                    watchdogFailed,
-                    leaseGeneration,
-                    replaying,
-                    Lineage.UNKNOWN,
-                    Set.of());
-        }
-
         /// Whether the peer reports that its data has diverged from the last leader's.
         public boolean hasDiverged() {
             return obstacles.contains(PromotionObstacle.DIVERGED);

@@ -2,12 +2,8 @@ package io.tamada.ha.port;
 
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterStatus;
-import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.model.ServerHealth;
-import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
@@ -38,51 +34,16 @@ public interface PostgresControl extends AutoCloseable {
         return seen;
     }
 
-    /// Returns the currently known storage fault; null if there is none. Returns immediately and
-    /// performs no disk I/O.
-    default @Nullable StorageFault storageFault() {
-        return null;
-    }
-
-    /// Returns the WAL that a standby needs and its upstream has removed; null if none is known to
-    /// be missing. Returns immediately.
-    default @Nullable MissingWal missingWal() {
-        return null;
-    }
-
-    /// Returns what the last [#look] found about the data directory. Returns immediately.
-    default DataFacts dataFacts() {
-        return DataFacts.NONE;
-    }
-
-    /// Returns what the last [#look] found about connections, progress and replication. Returns
-    /// immediately.
-    default ServerHealth health() {
-        return ServerHealth.UNKNOWN;
-    }
-
-    /// Whether commits wait for a synchronous standby that is behind another standby. Without it, a
-    /// stalled standby is replaced only when its connection or its member key ends. Returns
-    /// immediately.
-    default boolean commitsWait() {
-        return false;
-    }
-
-    /// Returns all that is known beside the result of [#look]. Returns immediately.
+    /// Returns all that is known beside the result of [#look]. Returns immediately and performs no
+    /// disk I/O.
     default PostgresFacts facts() {
-        return PostgresFacts.builder(this).build();
+        return PostgresFacts.builder().build();
     }
 
     /// Tells whoever follows the role that this member leads, or that it does not. The loss is
     /// announced before another member can accept writes. May be called from any thread, also
     /// repeatedly with the same value. Returns immediately.
     default void announceRole(boolean leads) {}
-
-    /// Returns problems as text. One that is not among [#currentProblems] is published as
-    /// [io.tamada.ha.model.AlarmCode#OTHER]. Returns immediately.
-    default List<String> problems() {
-        return List.of();
-    }
 
     /// Returns the problems that need not stop the server, such as a rejected setting. They are
     /// published as alarms. Returns immediately.
@@ -116,12 +77,6 @@ public interface PostgresControl extends AutoCloseable {
     /// Says before each [PostgresTask.Promote] how much it depends on the WAL archive. Returns
     /// immediately.
     default void expectArchiveNeed(ArchiveNeed need) {}
-
-    /// Returns the origin that is stored with the data as of the last [#look], or was passed to
-    /// [#storeTimelineOrigin] since; null if there is none. Returns immediately.
-    default @Nullable TimelineOrigin timelineOrigin() {
-        return null;
-    }
 
     /// Stores the origin durably with the data, so that a copy or a rewind replaces both. Without
     /// it, more elections wait for an operator after a restore of the DCS. Returns immediately.

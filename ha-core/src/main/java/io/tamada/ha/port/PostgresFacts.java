@@ -13,8 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a [PostgresControl] knows beside the state of the server. A new fact is added here, and
-/// passes through every [io.tamada.ha.port.internal.RelayedPostgres] without a method of its own.
+/// What a [PostgresControl] knows beside the state of the server.
 public final class PostgresFacts {
     private final @Nullable StorageFault storageFault;
     private final @Nullable MissingWal missingWal;
@@ -57,20 +56,15 @@ public final class PostgresFacts {
         return new Builder();
     }
 
-    /// Starts with the facts for which the control has methods.
-    public static Builder builder(PostgresControl control) {
+    /// Starts with these facts.
+    public Builder toBuilder() {
         return builder()
-                .storageFault(control.storageFault())
-                .missingWal(control.missingWal())
-                .data(control.dataFacts())
-                .health(control.health())
-                .origin(control.timelineOrigin())
-                .commitsWait(control.commitsWait());
-    }
-
-    /// Returns these facts with the answers of a control that may override those methods.
-    public PostgresFacts through(PostgresControl relay) {
-        return builder(relay)
+                .storageFault(storageFault)
+                .missingWal(missingWal)
+                .data(data)
+                .health(health)
+                .origin(origin)
+                .commitsWait(commitsWait)
                 .asynchronousDefaults(asynchronousDefaults)
                 .hostFault(hostFault)
                 .recoveryConflict(recoveryConflict)
@@ -80,36 +74,38 @@ public final class PostgresFacts {
                 .walShortage(walShortage)
                 .slotRecord(slotRecord)
                 .refusesQueries(refusesQueries)
-                .restores(restores)
-                .build();
+                .restores(restores);
     }
 
-    /// See [PostgresControl#storageFault].
+    /// Returns the known storage fault; null if there is none.
     public @Nullable StorageFault storageFault() {
         return storageFault;
     }
 
-    /// See [PostgresControl#missingWal].
+    /// Returns the WAL that a standby needs and its upstream has removed; null if none is known to
+    /// be missing.
     public @Nullable MissingWal missingWal() {
         return missingWal;
     }
 
-    /// See [PostgresControl#dataFacts].
+    /// Returns what the last probe found about the data directory.
     public DataFacts data() {
         return data;
     }
 
-    /// See [PostgresControl#health].
+    /// Returns what the last probe found about connections, progress and replication.
     public ServerHealth health() {
         return health;
     }
 
-    /// See [PostgresControl#timelineOrigin].
+    /// Returns the origin that is stored with the data as of the last probe, or was passed to
+    /// [PostgresControl#storeTimelineOrigin] since; null if there is none.
     public @Nullable TimelineOrigin origin() {
         return origin;
     }
 
-    /// See [PostgresControl#commitsWait].
+    /// Whether commits wait for a synchronous standby that is behind another standby. Without it, a
+    /// stalled standby is replaced only when its connection or its member key ends.
     public boolean commitsWait() {
         return commitsWait;
     }

@@ -7,7 +7,6 @@ import io.tamada.ha.TurnTimes;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.Alarm;
-import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -311,10 +310,6 @@ final class StatusPublisher {
             alarms.copyBegins();
         }
         List<Problem> reported = new ArrayList<>(context.postgres().currentProblems());
-        context.postgres().problems().stream()
-                .filter(text -> reported.stream().noneMatch(known -> known.text().equals(text)))
-                .toList()
-                .forEach(text -> reported.add(AlarmCode.OTHER.problem(text, "")));
         reported.addAll(memory.upgrade().problems(seen.now()));
         reported.addAll(failures.problems());
         reported.addAll(context.store().problems());

@@ -8,6 +8,7 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -18,6 +19,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +43,15 @@ class EligibilityTest {
 
     private static PeerAnswer at(long position, @Nullable Timeline timeline) {
         return new PeerAnswer.Answered(
-                true, Lsn.of(position), timeline, Tags.NONE, false, null, false);
+                true,
+                Lsn.of(position),
+                timeline,
+                Tags.NONE,
+                false,
+                null,
+                false,
+                Lineage.UNKNOWN,
+                Set.of());
     }
 
     private List<Objection> objections(Map<String, Object> config, PeerAnswer answer) {
@@ -69,7 +79,9 @@ class EligibilityTest {
                         new Tags(Map.of("nofailover", true)),
                         true,
                         null,
-                        false);
+                        false,
+                        Lineage.UNKNOWN,
+                        Set.of());
         assertThat(objections(Map.of("synchronous_mode", true, "check_timeline", true), answer))
                 .extracting(o -> o.reason().code())
                 .containsExactly(

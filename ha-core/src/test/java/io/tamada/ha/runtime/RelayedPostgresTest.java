@@ -2,12 +2,9 @@ package io.tamada.ha.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.HostFault;
 import io.tamada.ha.port.PostgresControl;
-import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.internal.RelayedPostgres;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,35 +21,5 @@ class RelayedPostgresTest {
     private static Stream<String> signatures(Method[] methods) {
         return Stream.of(methods)
                 .map(method -> method.getName() + List.of(method.getParameterTypes()));
-    }
-
-    @Test
-    void theFactsPassEveryLayerAndHaveItsOwnAnswers() {
-        HostFault fault = new HostFault("no space", Duration.ZERO);
-        PostgresControl server =
-                new NoServer() {
-                    @Override
-                    public PostgresFacts facts() {
-                        return PostgresFacts.builder(this)
-                                .hostFault(fault)
-                                .asynchronousDefaults(true)
-                                .recoveryConflict(true)
-                                .build();
-                    }
-                };
-        PostgresControl layer =
-                new RelayedPostgres(server) {
-                    @Override
-                    public boolean commitsWait() {
-                        return true;
-                    }
-                };
-
-        PostgresFacts facts = new RelayedPostgres(layer).facts();
-
-        assertThat(facts.hostFault()).isEqualTo(fault);
-        assertThat(facts.asynchronousDefaults()).isTrue();
-        assertThat(facts.recoveryConflict()).isTrue();
-        assertThat(facts.commitsWait()).isTrue();
     }
 }

@@ -188,20 +188,38 @@ class DocumentsTest {
                                 new Tags(Map.of("failover_priority", 2L)),
                                 false,
                                 "12",
-                                false));
+                                false,
+                                Lineage.UNKNOWN,
+                                Set.of()));
         String old =
                 "{\"role\": \"master\", \"xlog\": {\"location\": 7}, \"timeline\": 3, \"watchdog_failed\": true}";
         assertThat(PeerDocuments.answer(old))
                 .isEqualTo(
                         new PeerAnswer.Answered(
-                                false, Lsn.of(7), Timeline.of(3), Tags.NONE, true, null, false));
+                                false,
+                                Lsn.of(7),
+                                Timeline.of(3),
+                                Tags.NONE,
+                                true,
+                                null,
+                                false,
+                                Lineage.UNKNOWN,
+                                Set.of()));
         String wal =
                 "{\"role\": \"replica\", \"wal\": {\"received_location\": 5, \"replayed_location\": 9},"
                         + " \"tamada\": {\"lease_generation\": \"12\", \"replaying\": true}}";
         assertThat(PeerDocuments.answer(wal))
                 .isEqualTo(
                         new PeerAnswer.Answered(
-                                true, Lsn.of(9), null, Tags.NONE, false, "12", true));
+                                true,
+                                Lsn.of(9),
+                                null,
+                                Tags.NONE,
+                                false,
+                                "12",
+                                true,
+                                Lineage.UNKNOWN,
+                                Set.of()));
         assertThat(PeerDocuments.answer("{\"state\": \"stopped\", \"role\": \"replica\"}"))
                 .isInstanceOf(PeerAnswer.Silent.class);
         assertThat(PeerDocuments.answer("{\"state\": \"stopped\", \"role\": \"uninitialized\"}"))
@@ -224,7 +242,15 @@ class DocumentsTest {
                                 "{\"xlog\": {\"received_location\": \"x\"}, \"timeline\": \"y\", \"tags\": 3}"))
                 .isEqualTo(
                         new PeerAnswer.Answered(
-                                true, Lsn.ZERO, null, Tags.NONE, false, null, false));
+                                true,
+                                Lsn.ZERO,
+                                null,
+                                Tags.NONE,
+                                false,
+                                null,
+                                false,
+                                Lineage.UNKNOWN,
+                                Set.of()));
     }
 
     private static ClusterView cluster() {

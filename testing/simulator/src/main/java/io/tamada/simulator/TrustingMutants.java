@@ -152,8 +152,9 @@ final class TrustingMutants {
         public PostgresControl postgres(PostgresControl server) {
             return new RelayedPostgres(server) {
                 @Override
-                public DataFacts dataFacts() {
-                    return lie.apply(super.dataFacts());
+                public PostgresFacts facts() {
+                    PostgresFacts facts = super.facts();
+                    return facts.toBuilder().data(lie.apply(facts.data())).build();
                 }
             };
         }

@@ -4,6 +4,7 @@ import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.internal.RelayedPostgres;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -67,8 +68,9 @@ final class WaitingMutants {
         public PostgresControl postgres(PostgresControl server) {
             return new RelayedPostgres(server) {
                 @Override
-                public ServerHealth health() {
-                    return lie.apply(super.health());
+                public PostgresFacts facts() {
+                    PostgresFacts facts = super.facts();
+                    return facts.toBuilder().health(lie.apply(facts.health())).build();
                 }
             };
         }

@@ -4,6 +4,7 @@ import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
@@ -34,13 +35,17 @@ record WithoutIdentity(Variant engine) implements Variant {
     public PostgresControl postgres(PostgresControl server) {
         return new RelayedPostgres(engine.postgres(server)) {
             @Override
-            public DataFacts dataFacts() {
-                DataFacts facts = super.dataFacts();
-                return new DataFacts(
-                        facts.location(),
-                        facts.history(),
-                        facts.interrupted(),
-                        facts.readsArchive());
+            public PostgresFacts facts() {
+                PostgresFacts facts = super.facts();
+                DataFacts data = facts.data();
+                return facts.toBuilder()
+                        .data(
+                                new DataFacts(
+                                        data.location(),
+                                        data.history(),
+                                        data.interrupted(),
+                                        data.readsArchive()))
+                        .build();
             }
 
             @Override

@@ -84,8 +84,7 @@ class HungDiskTest implements Variant {
         }
         wrapped = true;
         return new RelayedPostgres(server) {
-            @Override
-            public @Nullable StorageFault storageFault() {
+            private @Nullable StorageFault storageFault() {
                 return callsLeft == null
                         ? null
                         : new StorageFault("a write is blocked", false, Duration.ofMinutes(1));
@@ -100,7 +99,7 @@ class HungDiskTest implements Variant {
             @Override
             public PostgresFacts facts() {
                 touchFilesOrEnd();
-                return super.facts();
+                return super.facts().toBuilder().storageFault(storageFault()).build();
             }
 
             @Override

@@ -19,7 +19,6 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.WalHistory;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -38,13 +37,6 @@ public record Eligibility(
         long lagMax,
         int timeline,
         Lineage lineage) {
-
-    /// Orders eligible members of one timeline and site: the most WAL first, then the highest
-    /// priority.
-    public static final Comparator<Answered> BEST_FIRST =
-            Comparator.comparing(Answered::position)
-                    .thenComparingInt(a -> a.tags().failoverPriority())
-                    .reversed();
 
     private static final int WAL_PAGE_BYTES = 8192;
 

@@ -2,12 +2,8 @@ package io.tamada.ha.port.internal;
 
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterStatus;
-import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.model.ServerHealth;
-import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
@@ -57,31 +53,6 @@ public class RelayedPostgres implements PostgresControl {
     }
 
     @Override
-    public @Nullable StorageFault storageFault() {
-        return server.get().storageFault();
-    }
-
-    @Override
-    public @Nullable MissingWal missingWal() {
-        return server.get().missingWal();
-    }
-
-    @Override
-    public DataFacts dataFacts() {
-        return server.get().dataFacts();
-    }
-
-    @Override
-    public ServerHealth health() {
-        return server.get().health();
-    }
-
-    @Override
-    public List<String> problems() {
-        return server.get().problems();
-    }
-
-    @Override
     public List<Problem> currentProblems() {
         return server.get().currentProblems();
     }
@@ -109,11 +80,6 @@ public class RelayedPostgres implements PostgresControl {
     @Override
     public void expectArchiveNeed(ArchiveNeed need) {
         server.get().expectArchiveNeed(need);
-    }
-
-    @Override
-    public @Nullable TimelineOrigin timelineOrigin() {
-        return server.get().timelineOrigin();
     }
 
     @Override
@@ -152,13 +118,8 @@ public class RelayedPostgres implements PostgresControl {
     }
 
     @Override
-    public boolean commitsWait() {
-        return server.get().commitsWait();
-    }
-
-    @Override
     public PostgresFacts facts() {
-        return server.get().facts().through(this);
+        return server.get().facts();
     }
 
     @Override

@@ -169,8 +169,7 @@ public final class PostgresPort implements PostgresControl {
                 new FailedConnection.Since(busy && !hangs, busy || hangs, false, false));
     }
 
-    @Override
-    public ServerHealth health() {
+    private ServerHealth health() {
         Cause known = cause;
         Phase phase = server.phase();
         boolean stalled =
@@ -207,8 +206,7 @@ public final class PostgresPort implements PostgresControl {
                 data.control(), crashed, data.standbySignal, data.backupLabel, null);
     }
 
-    @Override
-    public DataFacts dataFacts() {
+    private DataFacts dataFacts() {
         DataDirectory data = server.disk();
         DataDirectory.Partial partial = data == null ? null : data.partial;
         return new DataFacts(
@@ -224,8 +222,7 @@ public final class PostgresPort implements PostgresControl {
                 data == null ? 0 : data.newestTimeline);
     }
 
-    @Override
-    public @Nullable TimelineOrigin timelineOrigin() {
+    private @Nullable TimelineOrigin timelineOrigin() {
         DataDirectory data = server.disk();
         return data == null ? null : data.origin;
     }
@@ -239,8 +236,7 @@ public final class PostgresPort implements PostgresControl {
     }
 
     /// Reports missing WAL without any detection delay.
-    @Override
-    public @Nullable MissingWal missingWal() {
+    private @Nullable MissingWal missingWal() {
         DataDirectory data = server.disk();
         PostgresServer source =
                 data == null || server.phase() != Phase.STANDBY || server.isStreaming()
@@ -374,7 +370,12 @@ public final class PostgresPort implements PostgresControl {
     public PostgresFacts facts() {
         DataDirectory data = server.disk();
         WalDisk disk = server.phase() == Phase.DOWN ? null : server.walDisk();
-        return PostgresFacts.builder(this)
+        return PostgresFacts.builder()
+                .missingWal(missingWal())
+                .data(dataFacts())
+                .health(health())
+                .origin(timelineOrigin())
+                .commitsWait(server.commitsWait())
                 .redo(disk == null ? null : Lsn.of(disk.redo()))
                 .walShortage(disk == null ? null : disk.shortage())
                 .slotRecord(data == null ? null : data.slotRecord)
@@ -389,11 +390,6 @@ public final class PostgresPort implements PostgresControl {
         if (data != null) {
             data.copied = false;
         }
-    }
-
-    @Override
-    public boolean commitsWait() {
-        return server.commitsWait();
     }
 
     @Override

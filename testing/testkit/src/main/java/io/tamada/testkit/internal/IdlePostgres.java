@@ -22,6 +22,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +109,7 @@ public final class IdlePostgres implements PostgresControl {
                 new LocalPostgres.Server(
                         CLUSTER,
                         VERSION,
-                        "2026-01-01 00:00:00+00:00",
+                        Instant.EPOCH,
                         Timeline.FIRST,
                         true,
                         PendingRestart.NONE,
@@ -163,6 +164,9 @@ public final class IdlePostgres implements PostgresControl {
         String failure;
         try {
             failure = work.begin(task);
+            if (failure == null && task instanceof PostgresTask.Stop) {
+                progress.beforeStop();
+            }
         } catch (InterruptedException _) {
             return new TaskResult.Cancelled();
         }
@@ -175,10 +179,7 @@ public final class IdlePostgres implements PostgresControl {
             case PostgresTask.StartStandby standby -> start(standby.upstream());
             case PostgresTask.Restart restart -> start(restart.upstream());
             case PostgresTask.Clone _, PostgresTask.Reinitialize _ -> copy();
-            case PostgresTask.Stop _ -> {
-                progress.beforeStop();
-                stop();
-            }
+            case PostgresTask.Stop _ -> stop();
             default -> {}
         }
         return TaskResult.success();

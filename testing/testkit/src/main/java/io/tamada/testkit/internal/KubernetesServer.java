@@ -24,11 +24,6 @@ import org.junit.jupiter.api.Assumptions;
 /// RBAC, but runs no pods. It can be frozen, killed and restarted with its data.
 public final class KubernetesServer implements AutoCloseable {
 
-    /// Unused: the server comes from a package.
-    ///
-    /// @deprecated there is no build to wait for
-    @Deprecated public static final Duration BUILD_MAX = Duration.ofMinutes(15);
-
     private static final String ADMIN = "token-of-the-administrator";
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
