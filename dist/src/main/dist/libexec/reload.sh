@@ -3,7 +3,7 @@
 set -eu
 directories=${RUNTIME_DIRECTORY:-/nonexistent}
 result=${directories%%:*}/tamada-reload
-# An agent of a release up to 0.4.0 reports nothing.
+# An agent that has not created the file reports nothing.
 if [ ! -e "$result" ]; then
     kill -HUP "$1"
     exit

@@ -410,7 +410,7 @@ class ClusterCommandsTest {
         bench.members.answer("PATCH /config", 200, "{}");
         String member =
                 """
-                {"api_url":"API","state":"running","role":"standby_leader","alarm":"the shutdown checkpoint was not archived (exit code 1)"}\
+                {"api_url":"API","state":"running","role":"standby_leader","alarms":[{"code":"shutdown_checkpoint_not_archived","message":"the shutdown checkpoint was not archived (exit code 1)"}]}\
                 """;
         bench.whileWaiting(5, () -> bench.key("members/pg0", member));
 

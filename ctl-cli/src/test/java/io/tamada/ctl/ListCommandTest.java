@@ -92,7 +92,8 @@ class ListCommandTest {
         bench.pair()
                 .key(
                         "members/pg1",
-                        "{\"state\":\"running\",\"role\":\"replica\",\"alarm\":\"reinitialize it\"}");
+                        "{\"state\":\"running\",\"role\":\"replica\",\"alarm\":\"reinitialize it\","
+                                + "\"alarms\":[{\"code\":\"other\",\"message\":\"reinitialize it\"}]}");
         assertThat(bench.run("list").out()).contains(" ALARM, pg1: reinitialize it [other]\n");
         assertThat(bench.run("list -f json").out()).doesNotContain("ALARM");
         assertThat(bench.run("why").out()).contains("ALARM, pg1: reinitialize it\n");

@@ -338,7 +338,7 @@ class MemberCommandsTest {
         bench.members.answer(
                 "GET /patroni",
                 200,
-                "{\"state\": \"running\", \"tamada\": {\"alarm\":"
+                "{\"state\": \"running\", \"tamada\": {\"alarms\": [{\"code\": \"reinit_failed\"}], \"alarm\":"
                         + " \"the data could not be copied anew (no pg_hba.conf entry)\"}}");
         Bench.Ran ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
         assertThat(ran.out())

@@ -104,7 +104,10 @@ class WhyCommandTest {
                 journal.replace(
                         "\"because\": []", "\"because\": [\"a\\nb\", \"c\", \"d\", \"e\"]"));
         bench.key("config", "{\"pause\":true}");
-        NAMES.forEach(name -> publish(name, "\"state\":\"stopped\",\"alarm\":\"disk full\""));
+        NAMES.forEach(name ->
+                publish(
+                        name,
+                        "\"state\":\"stopped\",\"alarm\":\"disk full\",\"alarms\":[{\"message\":\"disk full\"}]"));
         assertThat(bench.run(command).out().lines())
                 .hasSizeLessThanOrEqualTo(24)
                 .anyMatch(line -> line.startsWith("ALARM, pg1: disk full"));

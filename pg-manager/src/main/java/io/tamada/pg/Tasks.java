@@ -2,7 +2,6 @@ package io.tamada.pg;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ControlData;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
@@ -214,7 +213,7 @@ final class Tasks {
                 problem == null
                         ? null
                         : AlarmCode.NOT_ARCHIVED.problem(
-                                MemberStatus.NOT_ARCHIVED + " (" + problem + ")",
+                                "the shutdown checkpoint was not archived (" + problem + ")",
                                 "archive the last WAL segments manually before promoting a cluster that restores from the archive");
         memory.taskProblems.archivingEnded(alarm);
         return alarm == null ? TaskResult.success() : new TaskResult.Failed(alarm.text(), false);

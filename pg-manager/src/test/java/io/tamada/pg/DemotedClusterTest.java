@@ -2,7 +2,6 @@ package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
@@ -65,7 +64,7 @@ class DemotedClusterTest extends ServerFixture {
         assertThat(old.problems())
                 .singleElement()
                 .asString()
-                .startsWith(MemberStatus.NOT_ARCHIVED)
+                .startsWith("the shutdown checkpoint was not archived")
                 .contains("archive_command for 00000001");
     }
 }

@@ -2,7 +2,7 @@ package io.tamada.rest;
 
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.TurnTimes;
-import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -259,7 +259,10 @@ public final class Statuses {
                                 Duration.ofMillis(2),
                                 Duration.ofMillis(30),
                                 Duration.ofMillis(4)))
-                .alarms(Alarm.parse(null, alarm))
+                .alarms(
+                        alarm == null
+                                ? List.of()
+                                : List.of(AlarmCode.OTHER.problem(alarm, "").since(null)))
                 .build();
     }
 }

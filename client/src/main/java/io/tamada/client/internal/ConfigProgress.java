@@ -133,7 +133,7 @@ final class ConfigProgress {
                                 .equals(live.at("config", "revision"))
                         && isPublished(live.at("config", "pending_restart_reason"));
         if (applied && needsProof) {
-            Alarm.parse(live.at("alarms"), null).stream()
+            Alarm.parse(live.at("alarms")).stream()
                     .filter(alarm -> REJECTIONS.contains(alarm.code()))
                     .forEach(alarm ->
                             access.progress().warning(member.name() + ": " + alarm.text()));

@@ -148,11 +148,7 @@ final class GroupClient implements RaftRequestSender {
         if (!links.isUnreachable(leader)) {
             return new Route(leader);
         }
-        if (redirect.forwards()) {
-            return new Route(tried.to(), leader);
-        }
-        // A node of an earlier release only redirects.
-        return tried.to().equals(self) ? null : new Route(leader);
+        return redirect.forwards() ? new Route(tried.to(), leader) : null;
     }
 
     /// Passes the request of another node on to the leader, once.

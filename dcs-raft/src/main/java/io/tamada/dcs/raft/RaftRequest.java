@@ -52,7 +52,7 @@ sealed interface RaftRequest {
         }
     }
 
-    /// Asks a node for a member that brings data. Releases up to 0.5.0 take it for a [Census].
+    /// Asks a node for a member that brings data.
     record Host() implements RaftRequest {
         @Override
         public boolean repeatable() {

@@ -49,10 +49,9 @@ record RaftServers(RaftRequestSender client, KeyPaths paths) implements StoreSer
                 .toList();
     }
 
-    /// An earlier release does not say, and would not publish that it restores either.
     private boolean runsAnother(Reply reply, Set<MemberName> present) {
         if (!(reply instanceof Reply.Host(String path))) {
-            return !(reply instanceof Reply.Census);
+            return true;
         }
         String key = paths.relative(path);
         return key != null

@@ -106,7 +106,6 @@ sealed interface Reply {
                 case Census(boolean hasLog, boolean founds, List<Address> unreachable) -> {
                     out.writeByte(5);
                     out.writeBoolean(hasLog);
-                    // Releases up to 0.4.0 ignore these.
                     out.writeBoolean(founds);
                     for (Address node : unreachable) {
                         Texts.write(out, node.toString());
@@ -129,7 +128,6 @@ sealed interface Reply {
                     out.writeByte(6);
                     Texts.write(out, leader == null ? "" : leader.toString());
                     if (forwards) {
-                        // Releases up to 0.3.0 ignore this byte.
                         out.writeByte(1);
                     }
                 }

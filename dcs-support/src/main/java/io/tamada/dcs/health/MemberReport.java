@@ -210,7 +210,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Returns the member's current alarms.
     public List<Alarm> alarms() {
-        return Alarm.parse(own().get("alarms"), alarm());
+        return Alarm.parse(own().get("alarms"));
     }
 
     /// Whether the member has said that it could not take the leader key now.

@@ -26,20 +26,27 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A cluster that an earlier release created gets today's agents member by member, under a writer.
+/// A cluster that an earlier release created gets today's agents under a writer: member by member
+/// from the latest release, and all at once from any other.
 @Tag("integration")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class EarlierReleasesTest {
 
     private static final String LATEST = "9e13c47e";
-    private static final List<String> WITHOUT_MAJOR_UPGRADE = List.of("dacf4e4", "b232ac71");
+    private static final String BEFORE_LATEST = "688215eb";
 
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
     void membersOfTheLatestReleaseAreUpgradedOneByOne() throws Exception {
-        membersAreUpgradedOneByOne(LATEST, "raft");
+        upgradeOneByOne("raft");
+    }
+
+    @Test
+    @Tag("full")
+    void membersOfTheLatestReleaseAreUpgradedOneByOneOnEtcd() throws Exception {
+        upgradeOneByOne("etcd");
     }
 
     @ParameterizedTest
@@ -56,32 +63,95 @@ class EarlierReleasesTest {
         "3d4569e0, etcd",
         "a60fa198, etcd",
         "efcdcbed, etcd",
-        "688215eb, etcd",
-        "9e13c47e, etcd"
+        "688215eb, etcd"
     })
-    void membersAreUpgradedOneByOne(String commit, String dcs) throws Exception {
+    void whatAnOlderReleaseStoredOpensAfterAllAgentsWereStopped(String commit, String dcs)
+            throws Exception {
         Software old = Programs.release(commit);
         Software today = Programs.tamada();
+        Cluster cluster = start(old, dcs);
+        Member promoted = cluster.synchronousStandbys().getFirst();
+        switchOver(cluster, old, promoted);
+        List<String> started = cluster.startTimes();
+        AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
+        try (writes) {
+            writes.awaitMore(5);
+            assertThat(old.control(promoted, "", "pause", "--wait").output()).contains("paused");
+            cluster.members().forEach(Member::stop);
+            writes.awaitMore(5);
+            for (Member member : cluster.members()) {
+                member.start(today);
+            }
+            Eventually.await("today's agent leads", Cluster.TIMEOUT, promoted::isPrimary);
+            cluster.ctl("resume", "--wait");
+            cluster.awaitHealthy();
+            assertThat(cluster.startTimes()).isEqualTo(started);
+            assertThat(today.control(promoted, "", "history").output()).contains(promoted.name());
+
+            cluster.awaitSynchronousStandby();
+            promoted.killHost();
+            cluster.awaitPrimaryAmong(cluster.membersExcept(promoted));
+            writes.awaitMore(5);
+            promoted.start(today);
+            Verdicts.awaitRecovery(cluster);
+        }
+        assertThat(writes.lost()).isEmpty();
+        assertThat(cluster.awaitPrimary().rest().read("/config")).contains("123456789");
+    }
+
+    /// The upgraded members are the majority of the embedded DCS, so the primary depends on them.
+    @Test
+    @Tag("full")
+    void aRollingUpgradeThatSkipsTheLatestReleaseRaisesAnAlarmAndStopsNothing() throws Exception {
+        Software today = Programs.tamada();
+        Cluster cluster = start(Programs.release(BEFORE_LATEST), "raft");
+        Member primary = cluster.awaitPrimary();
+        String started = primary.startTime();
+        List<Member> upgraded = cluster.membersExcept(primary);
+        for (Member member : upgraded) {
+            replace(cluster, member, today);
+        }
+        Member asked = upgraded.getFirst();
+        Eventually.await(
+                "the old member is named",
+                Cluster.TIMEOUT,
+                () ->
+                        today.control(asked, "", "list")
+                                .output()
+                                .contains(primary.name() + " runs tamada 0.5.0"));
+        assertThat(primary.startTime()).isEqualTo(started);
+
+        switchOver(cluster, today, asked);
+        replace(cluster, primary, today);
+        Eventually.await(
+                "the alarm ends",
+                Cluster.TIMEOUT,
+                () -> !today.control(asked, "", "list").output().contains("agent_too_old"));
+    }
+
+    private Cluster start(Software release, String dcs) throws Exception {
         ClusterBuilder builder =
-                clusters.in(folder, old).superuserOverTcp().dynamic("synchronous_mode: true");
+                clusters.in(folder, release).superuserOverTcp().dynamic("synchronous_mode: true");
         if (dcs.equals("etcd")) {
             builder.dcs(Dcs.etcd(clusters.etcd(folder).port()));
         }
         Cluster cluster = builder.start();
         cluster.configure(Map.of("maximum_lag_on_failover", 123456789));
         cluster.awaitSynchronousStandby();
+        return cluster;
+    }
+
+    private void upgradeOneByOne(String dcs) throws Exception {
+        Software old = Programs.release(LATEST);
+        Software today = Programs.tamada();
+        Cluster cluster = start(old, dcs);
         Member first = cluster.awaitPrimary();
         Member upgraded = cluster.synchronousStandbys().getFirst();
         AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
         try (writes) {
             writes.awaitMore(5);
             replace(cluster, upgraded, today);
-            String plan =
-                    today.control(upgraded, "", "upgrade", "--bin-dir", "/usr/bin", "--check")
-                            .out();
-            assertThat(plan.contains(first.name() + ": its agent does not support this command"))
-                    .as("%s", plan)
-                    .isEqualTo(WITHOUT_MAJOR_UPGRADE.contains(commit));
+            assertThat(upgraded.log()).doesNotContain("supports only members");
 
             // Each release takes over from the other, on the other's command.
             switchOver(cluster, old, upgraded);

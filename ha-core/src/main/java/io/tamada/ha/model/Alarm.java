@@ -50,19 +50,18 @@ public record Alarm(
         return out;
     }
 
-    /// Reads the alarms of a member from the fields `alarms` and `alarm`. Earlier releases publish
-    /// only the second.
-    public static List<Alarm> parse(@Nullable Object alarms, @Nullable String text) {
+    /// Reads the alarms of a member from the field `alarms`.
+    public static List<Alarm> parse(@Nullable Object alarms) {
         if (alarms instanceof List<?> list) {
             return list.stream()
-                    .map(each -> each instanceof Map<?, ?> fields ? parse(fields) : null)
+                    .map(each -> each instanceof Map<?, ?> fields ? of(fields) : null)
                     .filter(Objects::nonNull)
                     .toList();
         }
-        return text == null ? List.of() : List.of(recognize(text).problem(text, "").since(null));
+        return List.of();
     }
 
-    private static Alarm parse(Map<?, ?> fields) {
+    private static Alarm of(Map<?, ?> fields) {
         Instant since;
         try {
             since = Instant.parse(String.valueOf(fields.get("since")));
@@ -75,16 +74,5 @@ public record Alarm(
                 since,
                 Objects.toString(fields.get("message"), ""),
                 Objects.toString(fields.get("remedy"), ""));
-    }
-
-    private static AlarmCode recognize(String text) {
-        if (text.startsWith(MemberStatus.DIVERGED)) {
-            return AlarmCode.DATA_DIVERGED;
-        } else if (text.startsWith(MemberStatus.NOT_COPIED)) {
-            return AlarmCode.REINIT_FAILED;
-        } else if (text.contains(MemberStatus.NOT_ARCHIVED)) {
-            return AlarmCode.NOT_ARCHIVED;
-        }
-        return text.contains(MemberStatus.NO_WAL) ? AlarmCode.STANDBY_WITHOUT_WAL : AlarmCode.OTHER;
     }
 }

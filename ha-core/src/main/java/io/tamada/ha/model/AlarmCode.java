@@ -55,6 +55,8 @@ public record AlarmCode(String id, Severity severity) {
     public static final AlarmCode DCS_VOTER_UNREACHABLE = warning("dcs_voter_unreachable");
 
     /// Stands for an alarm whose source gives only a text.
+    public static final AlarmCode AGENT_TOO_OLD = warning("agent_too_old");
+
     public static final AlarmCode OTHER = warning("other");
 
     public static AlarmCode warning(String id) {

@@ -88,18 +88,6 @@ public record MemberStatus(
     /// The field name for [#claimsRestart].
     public static final String CLAIMS_RESTART = "claims_restart";
 
-    /// How [AlarmCode#NOT_ARCHIVED] begins. Earlier releases match this text.
-    public static final String NOT_ARCHIVED = "the shutdown checkpoint was not archived";
-
-    /// How [AlarmCode#STANDBY_WITHOUT_WAL] begins. Earlier releases match this text.
-    public static final String NO_WAL = "the standby receives no WAL";
-
-    /// How [AlarmCode#DATA_DIVERGED] begins. Earlier releases match this text.
-    public static final String DIVERGED = "the data has diverged";
-
-    /// How [AlarmCode#REINIT_FAILED] begins. Earlier releases match this text.
-    public static final String NOT_COPIED = "the data could not be copied anew";
-
     /// Returns the progress of a long task, such as a base backup; null if none is published.
     public @Nullable String progress() {
         return extra.at(PROGRESS) instanceof String text && !text.isBlank() ? text : null;
@@ -107,7 +95,7 @@ public record MemberStatus(
 
     /// Returns the member's current alarms.
     public List<Alarm> alarms() {
-        return Alarm.parse(extra.at(ALARMS), alarm());
+        return Alarm.parse(extra.at(ALARMS));
     }
 
     /// Returns the alarms as one text; null if there are none.

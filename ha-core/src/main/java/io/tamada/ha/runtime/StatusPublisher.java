@@ -311,6 +311,7 @@ final class StatusPublisher {
         }
         List<Problem> reported = new ArrayList<>(context.postgres().currentProblems());
         reported.addAll(memory.upgrade().problems(seen.now()));
+        reported.addAll(OldAgents.problems(observer.lastView(), seen.me().name()));
         reported.addAll(failures.problems());
         reported.addAll(context.store().problems());
         reported.addAll(context.problems().get());

@@ -16,29 +16,14 @@ class AlarmValueTest {
 
     @Test
     void theDocumentIsReadBack() {
-        assertThat(Alarm.parse(List.of(DIVERGED.document()), "ignored")).containsExactly(DIVERGED);
-    }
-
-    @Test
-    void theTextOfAnEarlierReleaseGetsACode() {
-        assertThat(code("the data has diverged from the leader's")).isEqualTo("data_diverged");
-        assertThat(code("the data could not be copied anew (refused)")).isEqualTo("reinit_failed");
-        assertThat(code("a; the standby receives no WAL from b")).isEqualTo("standby_without_wal");
-        assertThat(code("a; the shutdown checkpoint was not archived"))
-                .isEqualTo("shutdown_checkpoint_not_archived");
-        assertThat(code("anything else")).isEqualTo("other");
-        assertThat(Alarm.parse(null, null)).isEmpty();
+        assertThat(Alarm.parse(List.of(DIVERGED.document()))).containsExactly(DIVERGED);
     }
 
     @Test
     void unknownAndMalformedEntriesDoNotHideAnAlarm() {
         Object written =
                 List.of(7, Map.of("code", "new_kind", "severity", "fatal", "since", "then"));
-        assertThat(Alarm.parse(written, null))
+        assertThat(Alarm.parse(written))
                 .containsExactly(new Alarm("new_kind", Alarm.Severity.CRITICAL, null, "", ""));
-    }
-
-    private static String code(String text) {
-        return Alarm.parse(null, text).getFirst().code();
     }
 }

@@ -20,7 +20,6 @@ record PauseProtocol(MemberRelay relay) {
     private static final int NOT_WANTED = 410;
 
     enum Answer {
-        /// Also the answer of an older version, which does not know the question.
         WANTED,
         NOT_WANTED,
         NONE

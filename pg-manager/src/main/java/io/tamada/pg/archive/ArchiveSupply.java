@@ -3,7 +3,6 @@ package io.tamada.pg.archive;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Timeline;
@@ -115,6 +114,6 @@ public final class ArchiveSupply {
 
     private static Problem problem(String cause, String remedy) {
         return AlarmCode.STANDBY_WITHOUT_WAL.problem(
-                MemberStatus.NO_WAL + " from the archive (" + cause + ")", remedy);
+                "the standby receives no WAL from the archive (" + cause + ")", remedy);
     }
 }

@@ -10,7 +10,6 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
@@ -78,7 +77,7 @@ class AlarmTest {
 
             Eventually.await("an alarm", () -> standby.status().alarm() != null);
             assertThat(standby.status().alarm())
-                    .startsWith(MemberStatus.NOT_COPIED)
+                    .startsWith("the data could not be copied anew")
                     .contains(REFUSAL);
             assertThat(standby.status().postgres()).isInstanceOf(LocalPostgres.Standby.class);
         }

@@ -38,7 +38,7 @@ public final class Problems {
     /// Returns the problem of a failed reinitialization that left the old data in place.
     public static Problem ofFailedCopy(Observation seen, String problem) {
         return AlarmCode.REINIT_FAILED.problem(
-                MemberStatus.NOT_COPIED + " (" + problem + ")",
+                "the data could not be copied anew (" + problem + ")",
                 "fix the cause, then run: " + Replacement.command(seen));
     }
 
@@ -215,7 +215,7 @@ public final class Problems {
         ClusterView view = seen.view();
         return view != null && view.isLeaderless()
                 ? AlarmCode.DATA_DIVERGED.problem(
-                        MemberStatus.DIVERGED + ": " + UNAUTHORIZED,
+                        "the data has diverged: " + UNAUTHORIZED,
                         "start another member, or discard the commits that only the others have with: tamadactl failover CLUSTER --candidate "
                                 + Values.shellWord(seen.me().name().value()))
                 : diverged(seen, ": " + UNAUTHORIZED);
@@ -223,8 +223,7 @@ public final class Problems {
 
     private static Problem diverged(Observation seen, String detail) {
         return AlarmCode.DATA_DIVERGED.problem(
-                MemberStatus.DIVERGED + " from the leader's" + detail,
-                Replacement.ofDiverged(seen));
+                "the data has diverged from the leader's" + detail, Replacement.ofDiverged(seen));
     }
 
     /// A failover never returns to an earlier timeline, so the leader may be the member that is

@@ -139,7 +139,7 @@ public final class StarvedStandby {
                         ? " (" + error + ")"
                         : standby.isStreaming() ? " (the connection is open but idle)" : "";
         return AlarmCode.STANDBY_WITHOUT_WAL.problem(
-                MemberStatus.NO_WAL + " from " + source + cause,
+                "the standby receives no WAL from " + source + cause,
                 "check the PostgreSQL log on this member, and pg_hba.conf, the replication role and the slot on the upstream");
     }
 }

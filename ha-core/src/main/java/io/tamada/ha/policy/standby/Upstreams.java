@@ -55,8 +55,7 @@ public final class Upstreams {
                 : ofMember(view.member(leader));
     }
 
-    /// Whether the member would send WAL or files of another branch. Earlier releases publish no
-    /// lineage, and show this only in their alarm.
+    /// Whether the member would send WAL or files of another branch.
     private static boolean hasDiverged(ClusterView view, MemberStatus member) {
         return Timelines.relationToLeader(view, member.lineage(), member.position()).isDiverged()
                 || (member.isRunning()

@@ -1,7 +1,6 @@
 package io.tamada.ha.policy.sync;
 
 import io.tamada.ha.model.Alarm;
-import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SyncState;
@@ -40,11 +39,10 @@ public final class SyncStandbyRelease {
                         .anyMatch(other -> sync.quorum() > 0 || !sync.lists(other));
     }
 
-    /// A warning does not keep a server from starting. Earlier releases give no severity.
+    /// A warning does not keep a server from starting.
     private static boolean hasServerAlarm(MemberStatus member) {
         return member.alarms().stream()
-                .anyMatch(alarm ->
-                        alarm.severity() == Alarm.Severity.CRITICAL || alarm.is(AlarmCode.OTHER));
+                .anyMatch(alarm -> alarm.severity() == Alarm.Severity.CRITICAL);
     }
 
     /// Like [#request], for a standby whose data is about to be replaced.

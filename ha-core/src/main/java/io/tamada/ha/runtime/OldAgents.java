@@ -1,0 +1,36 @@
+package io.tamada.ha.runtime;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Problem;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Reports the members whose release is too old to run in one cluster with this one.
+///
+/// This is only an alarm. An agent that refused to run would take its vote from the embedded DCS,
+/// and the old primary would stop with the loss of the majority.
+final class OldAgents {
+
+    private static final Pattern UNSUPPORTED = Pattern.compile("tamada 0\\.[0-5]\\.\\d.*");
+
+    private OldAgents() {}
+
+    /// @param self the local member, whose key the previous agent may have left
+    static List<Problem> problems(@Nullable ClusterView view, MemberName self) {
+        if (view == null) {
+            return List.of();
+        }
+        return view.members().values().stream()
+                .filter(member -> !member.name().equals(self))
+                .filter(member -> UNSUPPORTED.matcher(String.valueOf(member.software())).matches())
+                .map(member ->
+                        AlarmCode.AGENT_TOO_OLD.problem(
+                                "%s runs %s, but this release supports only members of 0.6.0 or later"
+                                        .formatted(member.name(), member.software()),
+                                "upgrade its agent now"))
+                .toList();
+    }
+}

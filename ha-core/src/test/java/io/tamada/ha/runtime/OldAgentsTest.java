@@ -1,0 +1,52 @@
+package io.tamada.ha.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class OldAgentsTest {
+
+    private static final MemberName SELF = MemberName.of("a");
+    private static final MemberName OTHER = MemberName.of("b");
+
+    private static List<Problem> beside(MemberName name, Map<String, Object> fields) {
+        MemberStatus member = MemberStatus.builder(name).extra(ConfigDocument.of(fields)).build();
+        return OldAgents.problems(ClusterView.builder().member(member).build(), SELF);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tamada 0.1.0-SNAPSHOT", "tamada 0.5.0"})
+    void aMemberOfAnUnsupportedReleaseIsNamed(String software) {
+        assertThat(beside(OTHER, Map.of(MemberStatus.SOFTWARE, software)))
+                .singleElement()
+                .extracting(Problem::text)
+                .asString()
+                .contains("b runs " + software, "0.6.0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"tamada 0.6.0", "tamada 0.10.0", "tamada 1.0.0", "tamada dev", "shop 0.1.0"})
+    void otherSoftwareIsNotReported(String software) {
+        assertThat(beside(OTHER, Map.of(MemberStatus.SOFTWARE, software))).isEmpty();
+    }
+
+    @Test
+    void patroniIsNotReported() {
+        assertThat(beside(OTHER, Map.of())).isEmpty();
+    }
+
+    @Test
+    void theKeyThatThePreviousAgentLeftIsNotReported() {
+        assertThat(beside(SELF, Map.of(MemberStatus.SOFTWARE, "tamada 0.5.0"))).isEmpty();
+    }
+}
