@@ -70,7 +70,8 @@ open module io.tamada.ha {
     exports io.tamada.ha.policy.agent to
             io.tamada.dcs;
     exports io.tamada.ha.policy.bootstrap to
-            io.tamada.dcs;
+            io.tamada.dcs,
+            io.tamada.testkit;
     exports io.tamada.ha.policy.election to
             io.tamada.client,
             io.tamada.dcs;
@@ -83,18 +84,22 @@ open module io.tamada.ha {
     exports io.tamada.ha.policy.slots to
             io.tamada.dcs;
     exports io.tamada.ha.policy.standby to
-            io.tamada.dcs;
+            io.tamada.dcs,
+            io.tamada.testkit;
     exports io.tamada.ha.policy.sync to
-            io.tamada.dcs;
+            io.tamada.dcs,
+            io.tamada.testkit;
     exports io.tamada.ha.policy.upgrade to
-            io.tamada.dcs;
+            io.tamada.dcs,
+            io.tamada.testkit;
     exports io.tamada.ha.upgrade to
             io.tamada.client,
             io.tamada.dcs,
             io.tamada.node,
             io.tamada.pg,
             io.tamada.rest,
-            io.tamada.simulator;
+            io.tamada.simulator,
+            io.tamada.testkit;
     exports io.tamada.ha.limits to
             io.tamada.client,
             io.tamada.configuration,

@@ -5,6 +5,7 @@ import io.tamada.ha.JournalEntry;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.LeaseGrant;
 import io.tamada.ha.journal.RecordedDecision;
+import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.port.PostgresFacts;
 import java.util.LinkedHashMap;
@@ -20,8 +21,8 @@ public final class ObservationCodec {
 
     private final RecordTree tree;
 
-    private ObservationCodec(Leases leases) {
-        this.tree = new RecordTree();
+    private ObservationCodec(Leases leases, Map<String, Object> defaults) {
+        this.tree = new RecordTree(defaults);
         tree.with(HeldLease.class, this::lease, map -> lease(map, leases))
                 .with(
                         PostgresFacts.class,
@@ -40,13 +41,19 @@ public final class ObservationCodec {
 
     /// Returns a codec that only writes.
     public static ObservationCodec writing() {
-        return new ObservationCodec((_, _) -> {
-            throw new IllegalArgumentException("a write-only codec cannot read a lease");
-        });
+        return new ObservationCodec(
+                (_, _) -> {
+                    throw new IllegalArgumentException("a write-only codec cannot read a lease");
+                },
+                Map.of());
     }
 
-    public static ObservationCodec reading(Leases leases) {
-        return new ObservationCodec(leases);
+    /// Returns a codec that also reads, for the replay of a journal.
+    ///
+    /// @param defaults the values of components that a journal lacks, by names such as
+    ///   `Memory.upgrade`
+    public static ObservationCodec reading(Leases leases, Map<String, Object> defaults) {
+        return new ObservationCodec(leases, defaults);
     }
 
     public Map<String, @Nullable Object> write(RecordedDecision decision) {
@@ -74,11 +81,15 @@ public final class ObservationCodec {
                 (Map<?, ?>) Objects.requireNonNull(tree.write(seen, Observation.class)));
     }
 
+    public Object memory(Memory memory) {
+        return Objects.requireNonNull(tree.write(memory, Memory.class));
+    }
+
     /// Reads an observation.
     ///
     /// @throws JsonException if the tree is not an observation
     public Observation read(Object observation) {
-        if (tree.read(FlatFacts.nested(FlatMemory.converted(observation, tree)), Observation.class)
+        if (tree.read(FlatFacts.nested(observation), Observation.class)
                 instanceof Observation seen) {
             return seen;
         }

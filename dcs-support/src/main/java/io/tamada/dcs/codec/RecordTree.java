@@ -37,6 +37,14 @@ final class RecordTree {
     private final Map<Class<?>, Function<Object, Object>> writers = new LinkedHashMap<>();
     private final Map<Class<?>, Function<Map<?, ?>, Object>> readers = new LinkedHashMap<>();
 
+    private final Map<String, Object> defaults;
+
+    /// @param defaults the values of missing components, by the names of the record and the
+    ///   component
+    RecordTree(Map<String, Object> defaults) {
+        this.defaults = defaults;
+    }
+
     /// Registers the writer and reader for a type that is not a record.
     <T> RecordTree with(
             Class<T> type,
@@ -234,6 +242,9 @@ final class RecordTree {
         for (int i = 0; i < components.length; i++) {
             types[i] = components[i].getType();
             values[i] = read(tree.get(components[i].getName()), typeOf(components[i], as));
+            if (values[i] == null) {
+                values[i] = defaults.get(type.getSimpleName() + "." + components[i].getName());
+            }
             if (values[i] == null && types[i].isPrimitive()) {
                 // A component that was added after the value was written.
                 values[i] = Array.get(Array.newInstance(types[i], 1), 0);

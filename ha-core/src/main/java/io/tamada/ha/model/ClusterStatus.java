@@ -4,7 +4,6 @@ import io.tamada.ha.model.internal.Sites;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,8 +42,6 @@ public record ClusterStatus(
                 Collections.unmodifiableSequencedMap(
                         (SequencedMap<String, Lsn>) new TreeMap<>(slots));
         retainSlots = Collections.unmodifiableSortedSet(new TreeSet<>(retainSlots));
-        // Journals of earlier releases do not have this.
-        lineage = Objects.requireNonNullElse(lineage, Lineage.UNKNOWN);
     }
 
     /// Creates a status as Patroni publishes it.

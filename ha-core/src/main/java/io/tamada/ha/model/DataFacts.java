@@ -1,6 +1,5 @@
 package io.tamada.ha.model;
 
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +36,6 @@ public record DataFacts(
 
     public DataFacts {
         location = Set.copyOf(location);
-        // Journals of earlier releases do not have this.
-        lineage = Objects.requireNonNullElse(lineage, Lineage.UNKNOWN);
     }
 
     /// Creates the facts without information about promotions.

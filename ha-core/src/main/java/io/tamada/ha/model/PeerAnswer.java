@@ -1,6 +1,5 @@
 package io.tamada.ha.model;
 
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +31,7 @@ public sealed interface PeerAnswer {
             implements PeerAnswer {
 
         public Answered {
-            // Journals of earlier releases do not have these.
-            lineage = Objects.requireNonNullElse(lineage, Lineage.UNKNOWN);
-            obstacles = Set.copyOf(Objects.requireNonNullElse(obstacles, Set.of()));
+            obstacles = Set.copyOf(obstacles);
         }
 
         /// Whether the peer reports that its data has diverged from the last leader's.

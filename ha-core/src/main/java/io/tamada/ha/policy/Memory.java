@@ -16,7 +16,6 @@ import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.policy.standby.StandbyState;
 import io.tamada.ha.policy.sync.ReplicationState;
 import io.tamada.ha.policy.upgrade.UpgradeState;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The state that the policy carries between HA cycles, one record per concern. Only the file of
@@ -57,11 +56,6 @@ public record Memory(
                     ReplicationState.NONE,
                     null,
                     UpgradeState.NONE);
-
-    public Memory {
-        // Journals of earlier releases do not have this.
-        upgrade = Objects.requireNonNullElse(upgrade, UpgradeState.NONE);
-    }
 
     /// Returns a copy that causes the PostgreSQL configuration to be rewritten.
     public Memory withoutConfiguration() {

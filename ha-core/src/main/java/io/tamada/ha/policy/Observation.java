@@ -72,9 +72,6 @@ public record Observation(
 
     public Observation {
         requests = List.copyOf(requests);
-        // Journals of earlier releases do not have these.
-        watchdogMargin = Objects.requireNonNullElse(watchdogMargin, Duration.ZERO);
-        upgrade = Objects.requireNonNullElse(upgrade, UpgradeView.NONE);
     }
 
     /// Returns what the member would observe in a new HA cycle, without requests, if the DCS had

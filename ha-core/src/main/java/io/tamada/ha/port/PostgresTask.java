@@ -5,7 +5,6 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -141,8 +140,7 @@ public sealed interface PostgresTask {
     record Promote(HeldLease lease, Duration timeout, List<Timeline> skipped)
             implements PostgresTask {
         public Promote {
-            // Journals of earlier releases do not have this.
-            skipped = List.copyOf(Objects.requireNonNullElse(skipped, List.of()));
+            skipped = List.copyOf(skipped);
         }
 
         /// Creates a promotion to the next timeline number that the server finds unused.

@@ -5,7 +5,6 @@ import io.tamada.ha.model.SlotDefinition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +38,7 @@ public record SlotPlan(
     public SlotPlan {
         wanted = Map.copyOf(wanted);
         ignored = List.copyOf(ignored);
-        // Journals of earlier releases do not have this.
-        absent = Set.copyOf(Objects.requireNonNullElse(absent, Set.of()));
+        absent = Set.copyOf(absent);
     }
 
     /// Creates a plan without absent members.

@@ -8,7 +8,6 @@ import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import java.util.HashSet;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +15,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param idleClaim another member's initialize key, if that bootstrap appears abandoned
 public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim, Founders founders) {
-
-    public BootstrapState {
-        // Journals of earlier releases do not have this.
-        founders = Objects.requireNonNullElse(founders, Founders.UNKNOWN);
-    }
 
     public static final BootstrapState NONE =
             new BootstrapState(Phase.NONE, null, Founders.UNKNOWN);

@@ -8,7 +8,6 @@ import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.policy.slots.SlotCopy;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// How WAL arrives at this standby, and the copies that it has made to keep up.
@@ -28,11 +27,6 @@ public record StandbyState(
     public static final StandbyState NONE =
             new StandbyState(
                     StreamMemory.NONE, null, null, null, null, ReadFitness.Supply.UNPROVEN);
-
-    public StandbyState {
-        // Journals of earlier releases do not have this.
-        supply = Objects.requireNonNullElse(supply, ReadFitness.Supply.UNPROVEN);
-    }
 
     /// @param position the position at the start of this cycle
     /// @param compared whether the previous cycle had a position too

@@ -5,7 +5,6 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.policy.DecisionContext;
 import java.util.List;
-import java.util.Objects;
 
 /// What the primary's WAL senders have shown about its synchronous standbys.
 public record ReplicationState(
@@ -16,12 +15,6 @@ public record ReplicationState(
 
     public ReplicationState(SyncMemory sync, SenderMemory senders) {
         this(sync, senders, Stalls.NONE, Streams.NONE);
-    }
-
-    public ReplicationState {
-        // Journals of earlier releases do not have these.
-        stalls = Objects.requireNonNullElse(stalls, Stalls.NONE);
-        streams = Objects.requireNonNullElse(streams, Streams.NONE);
     }
 
     public static void update(DecisionContext d, ClusterView view) {

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class JournalReplay {
 
     private final Function<Observation, Step> policy;
-    private final ObservationCodec codec = ObservationCodec.reading(RecordedLease::of);
+    private final ObservationCodec codec =
+            ObservationCodec.reading(RecordedLease::of, LaterComponents.DEFAULTS);
 
     /// One replayed decision.
     ///
@@ -60,7 +61,10 @@ public final class JournalReplay {
         for (@Nullable Object item : items(dump)) {
             Object seen = item instanceof Map<?, ?> entry ? entry.get("observation") : null;
             if (seen != null) {
-                result.add(again((Map<?, ?>) item, policy.apply(codec.read(seen))));
+                result.add(
+                        again(
+                                (Map<?, ?>) item,
+                                policy.apply(codec.read(FlatMemory.converted(seen, codec)))));
             }
         }
         return result;

@@ -1,5 +1,6 @@
-package io.tamada.dcs.codec;
+package io.tamada.testkit.internal;
 
+import io.tamada.dcs.codec.ObservationCodec;
 import io.tamada.ha.policy.Memory;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +45,7 @@ final class FlatMemory {
     private FlatMemory() {}
 
     /// Returns the observation with its memory in the present form.
-    static Object converted(Object observation, RecordTree codec) {
+    static Object converted(Object observation, ObservationCodec codec) {
         if (!(observation instanceof Map<?, ?> seen)
                 || !(seen.get("memory") instanceof Map<?, ?> flat)
                 || !(flat.get("bootstrap") instanceof String)) {
@@ -52,8 +53,7 @@ final class FlatMemory {
         }
         // Each concern reads its own components from the same object, and ignores the others.
         Map<Object, @Nullable Object> all = new HashMap<>();
-        Map<?, ?> empty =
-                (Map<?, ?>) Objects.requireNonNull(codec.write(Memory.EMPTY, Memory.class));
+        Map<?, ?> empty = (Map<?, ?>) codec.memory(Memory.EMPTY);
         CONCERNS.forEach(
                 concern -> all.putAll((Map<?, ?>) Objects.requireNonNull(empty.get(concern))));
         all.putAll(flat);

@@ -1,0 +1,35 @@
+package io.tamada.testkit.internal;
+
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.bootstrap.BootstrapState.Founders;
+import io.tamada.ha.policy.standby.ReadFitness;
+import io.tamada.ha.policy.upgrade.UpgradeState;
+import io.tamada.ha.upgrade.UpgradeView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The components of an observation that the journals of earlier releases do not have.
+final class LaterComponents {
+
+    /// What a replay assumes for each, by the names of the record and the component.
+    static final Map<String, Object> DEFAULTS =
+            Map.ofEntries(
+                    Map.entry("Answered.lineage", Lineage.UNKNOWN),
+                    Map.entry("Answered.obstacles", Set.of()),
+                    Map.entry("BootstrapState.founders", Founders.UNKNOWN),
+                    Map.entry("ClusterStatus.lineage", Lineage.UNKNOWN),
+                    Map.entry("DataFacts.lineage", Lineage.UNKNOWN),
+                    Map.entry("Memory.upgrade", UpgradeState.NONE),
+                    Map.entry("Observation.upgrade", UpgradeView.NONE),
+                    Map.entry("Observation.watchdogMargin", Duration.ZERO),
+                    Map.entry("Promote.skipped", List.of()),
+                    Map.entry("ReplicationState.stalls", Memory.EMPTY.replication().stalls()),
+                    Map.entry("ReplicationState.streams", Memory.EMPTY.replication().streams()),
+                    Map.entry("SlotPlan.absent", Set.of()),
+                    Map.entry("StandbyState.supply", ReadFitness.Supply.UNPROVEN));
+
+    private LaterComponents() {}
+}
