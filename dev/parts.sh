@@ -42,7 +42,7 @@ part citus              all   main       tests 'integration & !smoke & !full' /C
 part latest-data        all   main       tests 'integration & !smoke & !full' /EarlierReleases
 part clusters           all   main       tests 'integration & !smoke & !full' .
 part examples           all   main       dev/examples
-part latest-programs    all   main       dev/compatibility-test --latest
+part latest-programs    all   main       dev/compatibility-test
 part demo               all   main       ./demo --check
 
 part full-versions      full  main       tests full '^pg-manager/.*\dTest'
@@ -63,7 +63,6 @@ part earlier-data       full  main       tests full '/EarlierReleases'
 part full-operations    full  main       tests full '.'
 part pooler-demo        full  main       ./demo --pooler --check
 part upgrade-demo       full  main       ./demo --upgrade --check
-part earlier-programs   full  main       dev/compatibility-test
 part chaos              full  main       dev/chaos --sync --seconds 45 --seed 1
 part chaos-etcd         full  main       dev/chaos --etcd --quorum --seconds 45 --seed 2
 part survival           full  main       dev/chaos --survival --seconds 90 --seed 1
