@@ -31,10 +31,10 @@ class HygieneTest {
                             "ha-core/src/main/java/io/tamada/ha/time/SystemTime.java",
                             "the port's real clocks"),
                     Map.entry(
-                            "testing/testkit/src/main/java/io/tamada/testkit/Eventually.java",
+                            "testing/testkit/src/main/java/io/tamada/testkit/internal/Eventually.java",
                             "waits for real servers"),
                     Map.entry(
-                            "testing/testkit/src/main/java/io/tamada/testkit/Waiter.java",
+                            "testing/testkit/src/main/java/io/tamada/testkit/internal/Waiter.java",
                             "the real one of two ways to wait"),
                     Map.entry(
                             "testing/simulator/src/main/java/io/tamada/simulator/Campaign.java",

@@ -21,6 +21,8 @@ import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,8 +48,9 @@ public final class IdlePostgres implements PostgresControl {
         @Nullable String begin(PostgresTask task) throws InterruptedException;
 
         static Work taking(Duration each) {
+            TimeSource time = new SystemTime();
             return _ -> {
-                Thread.sleep(each);
+                Waiter.sleeping(time).pause(time.nanos() + each.toNanos());
                 return null;
             };
         }
