@@ -166,6 +166,7 @@ final class ClusterDirectory {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:-UsePerfData",
+                        "-Djava.util.logging.SimpleFormatter.format=%1$tF %1$tT.%1$tL %4$s: %5$s%6$s%n",
                         "--enable-native-access=ALL-UNNAMED");
         builder.command().addAll(arguments);
         builder.environment().put("CLASSPATH", classPath);

@@ -39,7 +39,7 @@ final class DcsClient implements KeyValueStore {
     private volatile boolean closed;
 
     DcsClient(int port, KeyPaths paths) {
-        this.server = new InetSocketAddress(Member.HOST, port);
+        this.server = new InetSocketAddress(Member.ADDRESS, port);
         this.paths = paths;
     }
 

@@ -50,7 +50,7 @@ final class DcsServer {
     /// Serves until the process exits.
     void serve(int port) throws IOException {
         try (ServerSocket listener = new ServerSocket()) {
-            listener.bind(new InetSocketAddress(Member.HOST, port), BACKLOG);
+            listener.bind(new InetSocketAddress(Member.ADDRESS, port), BACKLOG);
             listener.setSoTimeout(TICK_MILLIS);
             while (true) {
                 try {

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.ObjectOutputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Member {
 
     static final String HOST = "127.0.0.1";
+    static final InetAddress ADDRESS = InetAddress.ofLiteral(HOST);
 
     private static final int REST_TIMEOUT_MILLIS = 5000;
     private static final Pattern STREAMING =
@@ -61,6 +63,11 @@ public final class Member {
                         dynamic,
                         "post_bootstrap",
                         createApplication(programs),
+                        // The initdb of PostgreSQL 9.6 writes no rule for replication.
+                        "pg_hba",
+                        List.of(
+                                "host all all " + HOST + "/32 md5",
+                                "host replication replicator " + HOST + "/32 md5"),
                         "initdb",
                         List.of(Map.of("encoding", "UTF8"), Map.of("locale", "C"))));
     }

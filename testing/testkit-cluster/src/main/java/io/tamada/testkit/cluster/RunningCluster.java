@@ -65,7 +65,7 @@ final class RunningCluster implements AutoCloseable {
         first.forEach(Member::start);
         Member primary = primary();
         try (Connection superuser = DriverManager.getConnection(url(PostgresCluster.USER))) {
-            checkParameters(superuser);
+            checkParameters(superuser, primary);
             if (!scripts.isEmpty()) {
                 initialize(superuser, primary, scripts);
             }
@@ -75,7 +75,7 @@ final class RunningCluster implements AutoCloseable {
     }
 
     /// An agent starts PostgreSQL without a parameter that it rejects. A test must not run so.
-    private void checkParameters(Connection superuser) throws SQLException {
+    private void checkParameters(Connection superuser, Member primary) throws SQLException {
         try (PreparedStatement query =
                 superuser.prepareStatement(
                         "SELECT FROM pg_file_settings WHERE lower(name) = ? AND setting = ? AND applied")) {
@@ -84,14 +84,22 @@ final class RunningCluster implements AutoCloseable {
                 query.setString(2, parameter.getValue());
                 try (ResultSet found = query.executeQuery()) {
                     if (!found.next()) {
-                        throw new IllegalStateException(
-                                "the parameter %s = '%s' is invalid, or is set by the agent%s"
-                                        .formatted(
-                                                parameter.getKey(), parameter.getValue(), logs()));
+                        throw rejected(parameter.getKey(), parameter.getValue(), primary);
                     }
                 }
             }
         }
+    }
+
+    private static IllegalStateException rejected(String name, String value, Member primary) {
+        String reasons =
+                primary.logs()
+                        .lines()
+                        .filter(line -> line.contains(name))
+                        .collect(Collectors.joining("\n"));
+        return new IllegalStateException(
+                "the parameter %s = '%s' is invalid, or is set by the agent%s"
+                        .formatted(name, value, tail(primary.name(), reasons)));
     }
 
     /// The application's user is a superuser meanwhile, so that a script can create extensions, and

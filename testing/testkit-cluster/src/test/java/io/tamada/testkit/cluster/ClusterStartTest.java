@@ -2,11 +2,13 @@ package io.tamada.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.SQLException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,21 @@ class ClusterStartTest {
         assertThatIllegalStateException()
                 .isThrownBy(ONE::tamadaUrl)
                 .withMessageContaining("static");
+    }
+
+    /// Its `initdb` differs from that of later versions.
+    @Test
+    @Tag("full")
+    void theOldestVersionReplicates() throws SQLException {
+        Path binaries =
+                Path.of(
+                        System.getenv().getOrDefault("TAMADA_SERVERS", ""),
+                        "postgresql-9.6/usr/lib/postgresql/9.6/bin");
+        assumeTrue(Files.isDirectory(binaries), "run dev/servers/install postgresql-9.6");
+        try (PostgresCluster cluster = PostgresCluster.ofMembers(2).withBinaries(binaries)) {
+            cluster.start();
+            assertThat(Sql.run(cluster.tamadaUrl(), "SHOW server_version")).startsWith("9.6");
+        }
     }
 
     @Test

@@ -46,7 +46,7 @@ class MemoryDcsTest extends DcsServerContract {
 
         @Override
         protected boolean serves() throws IOException {
-            try (Socket socket = new Socket(Member.HOST, port)) {
+            try (Socket socket = new Socket(Member.ADDRESS, port)) {
                 return socket.isConnected();
             }
         }
