@@ -10,9 +10,12 @@ import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.cluster.Wire.Answer;
 import io.tamada.testkit.cluster.Wire.Call;
 import io.tamada.testkit.internal.InMemoryStore;
+import io.tamada.testkit.internal.Waiter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -30,6 +33,7 @@ final class DcsClient implements KeyValueStore {
     static final String ABSENT = "absent";
     static final String WHATEVER = "whatever";
 
+    private static final TimeSource TIME = new SystemTime.Brief();
     private static final Duration RECONNECT_PAUSE = Duration.ofMillis(200);
     private static final int WATCH_CONNECT_MILLIS = 5000;
 
@@ -132,7 +136,7 @@ final class DcsClient implements KeyValueStore {
                 // The server sends a hint when the next connection is made.
             }
             try {
-                Thread.sleep(RECONNECT_PAUSE);
+                Waiter.sleeping(TIME).pause(TIME.nanos() + RECONNECT_PAUSE.toNanos());
             } catch (InterruptedException _) {
                 return;
             }
