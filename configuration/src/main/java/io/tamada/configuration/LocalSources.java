@@ -8,10 +8,7 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -72,10 +69,7 @@ final class LocalSources {
             PlacedDocument own =
                     file != null
                             ? files(file, findings)
-                            : YamlReader.mapping(
-                                    "settings",
-                                    YamlWriter.block(plain(Objects.requireNonNull(settings).get())),
-                                    findings);
+                            : fromCode(Objects.requireNonNull(settings).get(), findings);
             PlacedDocument over = environment.settings(own.document(), findings);
             return over.document().root().isEmpty() ? own : own.patched(over);
         }
@@ -88,25 +82,22 @@ final class LocalSources {
                 : environment(findings);
     }
 
-    /// Converts a duration to whole seconds, and a value without a YAML type, such as a path, to a
-    /// string.
-    private static @Nullable Object plain(@Nullable Object value) {
-        return switch (value) {
-            case Map<?, ?> map -> {
-                Map<String, @Nullable Object> copy = new LinkedHashMap<>();
-                map.forEach((key, item) -> copy.put(String.valueOf(key), plain(item)));
-                yield copy;
-            }
-            case Collection<?> items -> {
-                List<@Nullable Object> copy = new ArrayList<>();
-                items.forEach(item -> copy.add(plain(item)));
-                yield copy;
-            }
-            case Duration duration -> duration.toSeconds();
-            case Number _, Boolean _ -> value;
-            case null -> null;
-            default -> value.toString();
-        };
+    /// The settings are read as YAML, so that they mean what they would in a file. The lines of
+    /// that text are dropped, because nobody can see it.
+    private static PlacedDocument fromCode(Map<String, ?> settings, Findings findings) {
+        Place whole = Place.of("settings");
+        Findings unreadable = new Findings();
+        PlacedDocument read =
+                YamlReader.mapping(
+                        whole.source(), YamlWriter.block(JavaValues.plain(settings)), unreadable);
+        unreadable
+                .all()
+                .forEach(each ->
+                        findings.add(
+                                new Finding(each.severity(), whole, each.path(), each.text())));
+        Map<List<String>, PlacedDocument.Spot> spots = new HashMap<>(read.spots());
+        spots.replaceAll((_, _) -> new PlacedDocument.Spot(whole, whole));
+        return new PlacedDocument(whole, read.document(), spots);
     }
 
     private String emptyMessage() {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,43 @@ class LocalSourcesTest {
         assertThat(read.tags().all()).isEqualTo(Map.of("nosync", true));
         assertThat(read.placeOf("name").toString()).endsWith("20-own.yaml:1:7");
         assertThat(read.placeOf("scope").toString()).endsWith("10-base.yml:1:8");
+    }
+
+    private static ConfigurationReader fromCode(Map<String, ?> settings) {
+        return ConfigurationReader.of(
+                () -> settings,
+                Map.of(),
+                DcsProviders.visibleTo(LocalSourcesTest.class.getClassLoader()));
+    }
+
+    @Test
+    void anErrorInSettingsFromCodeNamesTheSettingAndNoLine() {
+        LocalConfiguration read =
+                fromCode(Map.of("scope", "demo", "restapi", Map.of("listen", "a:b:c"), "nmae", "x"))
+                        .read();
+
+        assertThat(read.findings())
+                .anyMatch(finding -> finding.toString().startsWith("settings: restapi.listen: "))
+                .allMatch(finding -> finding.place().equals(Place.of("settings")));
+    }
+
+    @Test
+    void aDurationKeepsItsMeaningInAParameterThatCountsMilliseconds() {
+        Duration half = Duration.ofSeconds(30);
+        var given =
+                fromCode(
+                                Map.of(
+                                        "postgresql",
+                                        Map.of(
+                                                "pg_ctl_timeout",
+                                                half,
+                                                "parameters",
+                                                Map.of("statement_timeout", half))))
+                        .given()
+                        .document();
+
+        assertThat(given.at("postgresql.pg_ctl_timeout")).isEqualTo(30L);
+        assertThat(given.at("postgresql.parameters.statement_timeout")).isEqualTo("30s");
     }
 
     @Test

@@ -32,10 +32,13 @@ public final class ConfigDocument {
         return root;
     }
 
-    /// Returns the value at a key path; null if any part of the path is missing.
+    /// Returns the value at a key path; null if any part of the path is missing. A single argument
+    /// that is not a key is a dotted path, as in [#with].
     public @Nullable Object at(String... path) {
+        boolean dotted =
+                path.length == 1 && path[0].indexOf('.') >= 0 && !root.containsKey(path[0]);
         Object here = root;
-        for (String key : path) {
+        for (String key : dotted ? keys(path[0]) : path) {
             if (!(here instanceof Map<?, ?> map)) {
                 return null;
             }
@@ -86,8 +89,11 @@ public final class ConfigDocument {
     ///
     /// @param value null deletes the key, and the parents that become empty
     public ConfigDocument with(String path, @Nullable Object value) {
-        int parts = path.startsWith("postgresql.parameters.") ? 3 : -1;
-        return with(List.of(path.split("\\.", parts)), value);
+        return with(List.of(keys(path)), value);
+    }
+
+    private static String[] keys(String path) {
+        return path.split("\\.", path.startsWith("postgresql.parameters.") ? 3 : -1);
     }
 
     private ConfigDocument with(List<String> path, @Nullable Object value) {
