@@ -121,7 +121,7 @@ public final class RaftProvider implements DcsProvider {
             KeyPaths paths,
             TimeSource time) {
         RecoveringNode node = RecoveringNode.open(settings, network, quorum, memberKey, time);
-        return new RaftStore(node, paths, time, node);
+        return new RaftStore(node, paths, time, node, settings.self());
     }
 
     static RaftStore client(
@@ -139,6 +139,7 @@ public final class RaftProvider implements DcsProvider {
                 () -> {
                     caller.close();
                     timer.shutdownNow();
-                });
+                },
+                null);
     }
 }

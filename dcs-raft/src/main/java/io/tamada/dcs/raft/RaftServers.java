@@ -1,6 +1,7 @@
 package io.tamada.dcs.raft;
 
 import io.tamada.dcs.KeyPaths;
+import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.machine.Outcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.DcsKey;
@@ -10,10 +11,18 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// Lists and removes the voters of the group, through its leader.
 record RaftServers(RaftRequestSender client, KeyPaths paths) implements StoreServers {
+
+    /// Followed by a voter's address, the key whose value is the path of its member's key. It
+    /// outlasts that key, so that a member that is lost can be removed together with its voter. It
+    /// is outside every cluster's prefix, because those start with a slash.
+    static final String OWNER = "raft-owner/";
 
     @Override
     public Listing list(Deadline by) throws InterruptedException {
@@ -47,6 +56,24 @@ record RaftServers(RaftRequestSender client, KeyPaths paths) implements StoreSer
                         partner.getValue().map(reply -> runsAnother(reply, present)).orElse(true))
                 .map(partner -> partner.getKey().toString())
                 .toList();
+    }
+
+    @Override
+    public Optional<Map<String, String>> owners(Deadline by) throws InterruptedException {
+        if (!(client.ask(new RaftRequest.Range(OWNER), by)
+                instanceof Reply.Entries(List<KvEntry> entries))) {
+            return Optional.empty();
+        }
+        Map<String, String> owners = new TreeMap<>();
+        for (KvEntry entry : entries) {
+            String key = paths.relative(entry.value());
+            owners.put(
+                    entry.key().substring(OWNER.length()),
+                    key != null && KeyPaths.parse(key) instanceof DcsKey.Member(MemberName name)
+                            ? name.value()
+                            : "");
+        }
+        return Optional.of(owners);
     }
 
     private boolean runsAnother(Reply reply, Set<MemberName> present) {

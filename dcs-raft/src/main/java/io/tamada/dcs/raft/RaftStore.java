@@ -8,6 +8,7 @@ import io.tamada.dcs.raft.machine.Command.Condition;
 import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.machine.Outcome;
+import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.StoreServers;
@@ -49,8 +50,18 @@ final class RaftStore implements KeyValueStore {
     private volatile @Nullable Problem outage;
     private volatile boolean closed;
 
+    /// The voter of this process, until the DCS has recorded which member runs it.
+    private volatile @Nullable Address unclaimed;
+
     /// @param group closed together with this object
-    RaftStore(RaftRequestSender client, KeyPaths paths, TimeSource time, AutoCloseable group) {
+    /// @param voter the one that runs in this process; null for none
+    RaftStore(
+            RaftRequestSender client,
+            KeyPaths paths,
+            TimeSource time,
+            AutoCloseable group,
+            @Nullable Address voter) {
+        this.unclaimed = voter;
         this.client = client;
         this.paths = paths;
         this.watch = new ChangeWatch(client, paths, time);
@@ -123,9 +134,28 @@ final class RaftStore implements KeyValueStore {
         if (owner < 0) {
             return new WriteResult.Refused(SESSION_LOST);
         }
-        return condition == null
-                ? new WriteResult.Refused("invalid key revision")
-                : written(new Command.Put(paths.absolute(key), value, condition, owner), by);
+        if (condition == null) {
+            return new WriteResult.Refused("invalid key revision");
+        }
+        WriteResult result =
+                written(new Command.Put(paths.absolute(key), value, condition, owner), by);
+        if (result.isApplied() && session != null && key.startsWith(KeyPaths.MEMBERS)) {
+            claimVoter(paths.absolute(key), by);
+        }
+        return result;
+    }
+
+    /// After a failure, the next write of the member key tries again.
+    private void claimVoter(String memberKey, Deadline by) throws InterruptedException {
+        Address voter = unclaimed;
+        if (voter != null) {
+            Command claim =
+                    new Command.Put(
+                            RaftServers.OWNER + voter, memberKey, new Condition.Whatever(), 0);
+            if (written(claim, by).isApplied()) {
+                unclaimed = null;
+            }
+        }
     }
 
     @Override

@@ -149,7 +149,7 @@ final class RaftGroup implements AutoCloseable {
                         () -> {});
         running.put(
                 member,
-                new Running(node, new RaftStore(node.client(), PATHS, TIME, node), network));
+                new Running(node, new RaftStore(node.client(), PATHS, TIME, node, null), network));
     }
 
     RaftStore client(String password) {

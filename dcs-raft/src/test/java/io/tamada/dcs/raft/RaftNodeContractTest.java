@@ -8,6 +8,10 @@ class RaftNodeContractTest extends RaftContract {
     @Override
     RaftStore store(RaftGroup running, KeyPaths paths, int number) {
         return new RaftStore(
-                running.node(number % running.size()).client(), paths, RaftGroup.TIME, () -> {});
+                running.node(number % running.size()).client(),
+                paths,
+                RaftGroup.TIME,
+                () -> {},
+                null);
     }
 }

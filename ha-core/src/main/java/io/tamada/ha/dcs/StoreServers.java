@@ -3,6 +3,8 @@ package io.tamada.ha.dcs;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// Lists and removes the servers of a DCS that is embedded in the members.
@@ -27,6 +29,14 @@ public interface StoreServers {
     /// created while there is one.
     default List<String> absent(Set<MemberName> present, Deadline by) throws InterruptedException {
         return List.of();
+    }
+
+    /// Returns, by address, the member that has last run each server. The name is empty for a
+    /// member of another cluster, and a server that no member has claimed is left out.
+    ///
+    /// @return empty if the DCS did not respond
+    default Optional<Map<String, String>> owners(Deadline by) throws InterruptedException {
+        return Optional.of(Map.of());
     }
 
     /// A voting server.
