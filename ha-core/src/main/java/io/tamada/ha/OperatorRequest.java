@@ -48,6 +48,8 @@ public sealed interface OperatorRequest {
         NOTHING_SCHEDULED,
         NO_LEADER,
         IS_LEADER,
-        STOPPING
+        STOPPING,
+        /// It cannot be tried in the present state, and nothing was done.
+        NOT_READY
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
@@ -223,14 +224,14 @@ public final class RestServer implements AutoCloseable {
                 case Routes.Match.Health(HealthCheck check) ->
                         probed(request, health(check, request, by));
                 case Routes.Match.Found(Routes.Route route) ->
-                        probed(request, guarded(route, request, by));
+                        probed(request, guarded(route, request, by).coded());
                 case Routes.Match.WrongMethod(String allowed) ->
                         Response.text(405, "Method not allowed; use " + allowed)
                                 .with("Allow", allowed);
                 case Routes.Match.Nothing() -> Response.text(404, "Not found");
             };
         } catch (InterruptedException e) {
-            return Response.text(503, "this member is shutting down");
+            return Response.error(503, ErrorCode.RESULT_UNKNOWN, "this member is shutting down");
         } catch (RuntimeException | Error e) {
             return Response.failed(request, e);
         }

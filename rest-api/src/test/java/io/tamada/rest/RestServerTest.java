@@ -46,10 +46,13 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -644,6 +647,48 @@ class RestServerTest {
 
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.body()).contains(text);
+        assertThat(answer.header("Tamada-Error")).isEqualTo(changes ? "conflict" : "dcs_rejected");
+    }
+
+    @Test
+    void concurrentPatchesOfDifferentKeysAreAllKept() throws Exception {
+        RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}");
+        List<String> keys = List.of("a", "b", "c", "d", "e", "f", "g", "h");
+        List<Callable<Answer>> patches =
+                keys.stream()
+                        .<Callable<Answer>>map(key ->
+                                () ->
+                                        RawHttp.send(
+                                                address,
+                                                "PATCH",
+                                                "/config",
+                                                "{\"" + key + "\": 1}"))
+                        .toList();
+
+        try (ExecutorService clients = Executors.newFixedThreadPool(keys.size())) {
+            for (Future<Answer> answer : clients.invokeAll(patches)) {
+                assertThat(answer.get().status()).isEqualTo(200);
+            }
+        }
+        assertThat(Objects.requireNonNull(view().config()).value().root().keySet())
+                .containsAll(keys);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "PATCH | /config | {\"ttl\": \"soon\"} | invalid_config",
+                "PATCH | /config | [ | invalid_request",
+                "POST | /switchover | {\"leader\": \"nobody\"} | conflict",
+                "POST | /failover | {\"candidate\": \"nobody\"} | no_such_member",
+                "DELETE | /switchover | {} | nothing_to_do"
+            })
+    void aRefusalHasACode(String method, String path, String body, String code) throws Exception {
+        RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}");
+
+        assertThat(RawHttp.send(address, method, path, body).header("Tamada-Error"))
+                .isEqualTo(code);
     }
 
     @ParameterizedTest
@@ -713,22 +758,24 @@ class RestServerTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "CONDITIONS_NOT_MET | 503 | restart conditions are not satisfied",
-                "BUSY | 503 | reinitialize already in progress",
-                "STILL_STARTING | 503 | postgres is still starting",
-                "FAILED | 503 | restart failed",
-                "PAUSED | 500 | Can't schedule restart in the paused state",
-                "ALREADY_SCHEDULED | 409 | Another restart is already scheduled",
-                "NOTHING_SCHEDULED | 404 | no restarts are scheduled",
-                "NO_LEADER | 503 | Cluster has no leader, can not reinitialize",
-                "IS_LEADER | 503 | I am the leader, can not reinitialize",
-                "STOPPING | 503 | this member is shutting down",
+                "CONDITIONS_NOT_MET | 503 | nothing_to_do | restart conditions are not satisfied",
+                "BUSY | 503 | busy | reinitialize already in progress",
+                "STILL_STARTING | 503 | not_ready | postgres is still starting",
+                "FAILED | 503 | failed | restart failed",
+                "PAUSED | 500 | paused | Can't schedule restart in the paused state",
+                "ALREADY_SCHEDULED | 409 | already_scheduled | Another restart is already scheduled",
+                "NOTHING_SCHEDULED | 404 | nothing_to_do | no restarts are scheduled",
+                "NO_LEADER | 503 | no_leader | Cluster has no leader, can not reinitialize",
+                "IS_LEADER | 503 | is_leader | I am the leader, can not reinitialize",
+                "STOPPING | 503 | failed | this member is shutting down",
             })
-    void refusalsHaveTheirTexts(Reason reason, int status, String text) throws Exception {
+    void refusalsHaveTheirCodesAndTexts(Reason reason, int status, String code, String text)
+            throws Exception {
         node.engine = _ -> CompletableFuture.completedFuture(new Outcome.Refused(reason, ""));
         node.status = Statuses.of(node.status).at(node.time).task("reinitialize").build();
         Answer answer = post("/restart", "{}");
         assertThat(answer.status()).isEqualTo(status);
+        assertThat(answer.header("Tamada-Error")).isEqualTo(code);
         assertThat(answer.body()).isEqualTo(text);
     }
 

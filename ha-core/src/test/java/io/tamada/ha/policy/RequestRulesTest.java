@@ -128,19 +128,19 @@ class RequestRulesTest {
     void no_restart_makes_a_second_primary() {
         isRefused(
                 given().paused().down(ControlData.State.SHUT_DOWN).request(RESTART).turn(),
-                Reason.FAILED);
+                Reason.NOT_READY);
         isRefused(
                 given().paused().starting(false, Duration.ofMinutes(1)).request(RESTART).turn(),
-                Reason.FAILED);
+                Reason.NOT_READY);
     }
 
     @Test
     void what_can_not_be_restarted_says_why() {
-        isRefused(given().standbyDown().request(RESTART).turn(), Reason.FAILED);
-        isRefused(given().noData().request(RESTART).turn(), Reason.FAILED);
+        isRefused(given().standbyDown().request(RESTART).turn(), Reason.NOT_READY);
+        isRefused(given().noData().request(RESTART).turn(), Reason.NOT_READY);
         isRefused(
                 given().paused().standbyDown().request(restart(null, null, true)).turn(),
-                Reason.FAILED);
+                Reason.NOT_READY);
     }
 
     @Test

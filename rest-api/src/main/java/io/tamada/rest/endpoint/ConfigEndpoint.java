@@ -1,6 +1,7 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.Json;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DcsEntry;
@@ -33,6 +34,9 @@ public final class ConfigEndpoint {
 
     private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(1);
 
+    /// Each conflict means that another change has been stored.
+    private static final int PATCHES_MAX = Admission.COMMANDS_MAX;
+
     private final HaNode node;
     private final StoreCommands store;
     private final int bytesMax;
@@ -51,26 +55,35 @@ public final class ConfigEndpoint {
                 : Response.json(200, view.config().value().root());
     }
 
-    /// Applies a deep merge in which null deletes a key. Fails if the configuration changed
-    /// concurrently.
+    /// Applies a deep merge in which null deletes a key. After a concurrent change, it is applied
+    /// to the new configuration.
     Response patch(Request request) throws InterruptedException {
         return switch (Bodies.required(request, bytesMax)) {
             case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var patch) ->
+            case Bodies.Body.Given(var patch) -> patch(request, ConfigDocument.of(patch));
+        };
+    }
+
+    private Response patch(Request request, ConfigDocument patch) throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            Response answer =
                     switch (store.read()) {
                         case ReadResult.Unknown(String problem) ->
                                 StoreCommands.unreachable(problem);
-                        case ReadResult.Seen(ClusterView view) ->
-                                patch(request, view, ConfigDocument.of(patch));
+                        case ReadResult.Seen(ClusterView view) -> patch(request, view, patch);
                     };
-        };
+            if (attempt == PATCHES_MAX || !ErrorCode.CONFLICT.text().equals(answer.code())) {
+                return answer;
+            }
+        }
     }
 
     private Response patch(Request request, ClusterView view, ConfigDocument patch)
             throws InterruptedException {
         Versioned<ConfigDocument> current = view.config();
         if (current == null) {
-            return Response.text(503, "There is no valid configuration in the DCS");
+            return Response.error(
+                    503, ErrorCode.NOT_READY, "There is no valid configuration in the DCS");
         }
         ConfigDocument patched = current.value().patched(patch);
         Response precheck = precheck(request, view, patched);
@@ -111,18 +124,20 @@ public final class ConfigEndpoint {
                 view.config() == null ? ConfigDocument.EMPTY : view.config().value();
         String untimely = UpgradeCommands.pauseObjection(view, before, after);
         if (untimely != null) {
-            return Response.text(409, untimely);
+            return Response.error(409, ErrorCode.NOT_READY, untimely);
         }
 
         String tooLarge = ConfigLimit.objection(before, after);
         if (tooLarge != null) {
-            return Response.text(413, tooLarge + "; nothing was changed");
+            return Response.error(
+                    413, ErrorCode.INVALID_CONFIG, tooLarge + "; nothing was changed");
         }
 
         List<String> mistakes = added(mistakes(before), mistakes(after));
         if (!mistakes.isEmpty()) {
-            return Response.text(
+            return Response.error(
                     400,
+                    ErrorCode.INVALID_CONFIG,
                     "Invalid configuration; nothing was changed. " + String.join("; ", mistakes));
         }
         if (!request.isAsked(DRY_RUN)) {
@@ -154,7 +169,7 @@ public final class ConfigEndpoint {
                         ? null
                         : EmptyConfig.objectionToFile(view.config().value(), wanted);
         if (objection != null) {
-            return Response.text(400, objection);
+            return Response.error(400, ErrorCode.INVALID_CONFIG, objection);
         }
         Response precheck = precheck(request, view, wanted);
         if (precheck != null) {
@@ -167,7 +182,10 @@ public final class ConfigEndpoint {
         return switch (store.write(new DcsEntry.Config(wanted), Precondition.whatever())) {
             case WriteResult.Applied(Revision revision) -> awaitVisible(wanted, revision);
             case WriteResult.Refused(String reason) ->
-                    Response.text(502, "The DCS rejected the configuration: " + reason);
+                    Response.error(
+                            502,
+                            ErrorCode.DCS_REJECTED,
+                            "The DCS rejected the configuration: " + reason);
             case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
         };
     }

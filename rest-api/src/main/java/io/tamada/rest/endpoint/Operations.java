@@ -1,6 +1,7 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.rest.http.MemoryPool;
@@ -33,7 +34,7 @@ public final class Operations implements AutoCloseable {
     /// @param answer null while the operation is running
     private record Tracked(String command, Instant at, @Nullable Result answer) {}
 
-    private record Result(int status, String text) {}
+    private record Result(int status, @Nullable String code, String text) {}
 
     private final TimeSource time;
     private final int bytesMax;
@@ -59,8 +60,9 @@ public final class Operations implements AutoCloseable {
         Long number = add(new Tracked(command, time.wall(), null));
         if (number == null) {
             share.close();
-            return Response.text(
+            return Response.error(
                     503,
+                    ErrorCode.BUSY,
                     KEPT_MAX
                             + " operations are already running, which is the limit; try again later");
         }
@@ -76,7 +78,7 @@ public final class Operations implements AutoCloseable {
         try {
             return endpoint.answer(request);
         } catch (InterruptedException e) {
-            return Response.text(503, "this member is shutting down");
+            return Response.error(503, ErrorCode.RESULT_UNKNOWN, "this member is shutting down");
         } catch (RuntimeException e) {
             return Response.failed(request, e);
         }
@@ -103,14 +105,14 @@ public final class Operations implements AutoCloseable {
     private synchronized void finish(Long number, Response answer) {
         long length = 0;
         for (Long newestFirst : List.copyOf(entries.keySet()).reversed()) {
-            if (entries.get(newestFirst) instanceof Tracked(_, _, Result(_, String text))) {
+            if (entries.get(newestFirst) instanceof Tracked(_, _, Result(_, _, String text))) {
                 length += text.length();
                 if (length > RESULTS_LENGTH_MAX) {
                     entries.remove(newestFirst);
                 }
             }
         }
-        Result result = new Result(answer.status(), answer.bodyText());
+        Result result = new Result(answer.status(), answer.coded().code(), answer.bodyText());
         entries.computeIfPresent(number, (_, b) -> new Tracked(b.command(), b.at(), result));
     }
 
@@ -126,6 +128,7 @@ public final class Operations implements AutoCloseable {
         result.put("command", operation.command());
         result.put("began", Timestamps.iso(operation.at()));
         result.put("status", answer == null ? null : answer.status());
+        result.put("error", answer == null ? null : answer.code());
         result.put("answer", answer == null ? null : answer.text());
         return Response.json(200, result);
     }

@@ -1,5 +1,6 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
@@ -45,8 +46,8 @@ final class OperatorEndpoint {
             case Bodies.Body.Given(var body) ->
                     switch (RestartRequests.parse(
                             body, node.status().settings().paused(), node.time().wall())) {
-                        case RestartRequests.Parsed.Refused(int status, String text) ->
-                                Response.text(status, text);
+                        case RestartRequests.Parsed.Refused(int status, var code, String text) ->
+                                Response.error(status, code, text);
                         case RestartRequests.Parsed.Now(var filter) -> restartNow(filter);
                         case RestartRequests.Parsed.Later(var filter, var at) ->
                                 asked(
@@ -60,8 +61,9 @@ final class OperatorEndpoint {
 
     private Response restartNow(RestartFilter filter) throws InterruptedException {
         if (filter.onlyPending() && !store.awaitCurrent(this::showsPending, CONFIGURATION_WAIT)) {
-            return Response.text(
+            return Response.error(
                     503,
+                    ErrorCode.NOT_READY,
                     "cannot check the restart conditions: the configuration was not applied within "
                             + CONFIGURATION_WAIT.toSeconds()
                             + " seconds");
@@ -138,14 +140,15 @@ final class OperatorEndpoint {
                 case Outcome.Refused(var reason, String text) -> refused(reason, text, action);
             };
         } catch (TimeoutException e) {
-            return Response.text(
+            return Response.error(
                     503,
+                    ErrorCode.RESULT_UNKNOWN,
                     action
                             + " status unknown after "
                             + atMost.toSeconds()
                             + " seconds; operation may still be in progress");
         } catch (ExecutionException e) {
-            return Response.text(500, action + " failed");
+            return Response.error(500, ErrorCode.FAILED, action + " failed");
         }
     }
 
@@ -153,17 +156,40 @@ final class OperatorEndpoint {
     /// failure also includes its cause.
     private Response refused(OperatorRequest.Reason reason, String text, String action) {
         return switch (reason) {
-            case CONDITIONS_NOT_MET -> Response.text(503, "restart conditions are not satisfied");
-            case BUSY -> Response.text(503, busy(text));
-            case STILL_STARTING -> Response.text(503, "postgres is still starting");
-            case FAILED -> Response.text(503, text.isBlank() ? action + " failed" : text);
-            case PAUSED -> Response.text(500, "Can't schedule restart in the paused state");
-            case ALREADY_SCHEDULED -> Response.text(409, "Another restart is already scheduled");
-            case NOTHING_SCHEDULED -> Response.text(404, "no restarts are scheduled");
-            case NO_LEADER -> Response.text(503, "Cluster has no leader, can not reinitialize");
-            case IS_LEADER -> Response.text(503, "I am the leader, can not reinitialize");
+            case CONDITIONS_NOT_MET ->
+                    Response.error(
+                            503, ErrorCode.NOTHING_TO_DO, "restart conditions are not satisfied");
+            case BUSY -> Response.error(503, ErrorCode.BUSY, busy(text));
+            case STILL_STARTING ->
+                    Response.error(503, ErrorCode.NOT_READY, "postgres is still starting");
+            case NOT_READY -> Response.error(503, ErrorCode.NOT_READY, text);
+            case FAILED ->
+                    Response.error(
+                            503, ErrorCode.FAILED, text.isBlank() ? action + " failed" : text);
+            case PAUSED ->
+                    Response.error(
+                            500, ErrorCode.PAUSED, "Can't schedule restart in the paused state");
+            case ALREADY_SCHEDULED ->
+                    Response.error(
+                            409,
+                            ErrorCode.ALREADY_SCHEDULED,
+                            "Another restart is already scheduled");
+            case NOTHING_SCHEDULED ->
+                    Response.error(404, ErrorCode.NOTHING_TO_DO, "no restarts are scheduled");
+            case NO_LEADER ->
+                    Response.error(
+                            503,
+                            ErrorCode.NO_LEADER,
+                            "Cluster has no leader, can not reinitialize");
+            case IS_LEADER ->
+                    Response.error(
+                            503, ErrorCode.IS_LEADER, "I am the leader, can not reinitialize");
+            // The agent also ends a request that it has begun.
             case STOPPING ->
-                    Response.text(503, text.isBlank() ? "this member is shutting down" : text);
+                    Response.error(
+                            503,
+                            ErrorCode.FAILED,
+                            text.isBlank() ? "this member is shutting down" : text);
         };
     }
 

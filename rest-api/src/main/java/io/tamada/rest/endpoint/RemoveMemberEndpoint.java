@@ -1,5 +1,6 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
@@ -34,7 +35,7 @@ final class RemoveMemberEndpoint {
 
     static Operation operation() {
         return Operation.of(
-                        "Removes a missing member, whose replication slots are then dropped. Only the leader accepts it.")
+                        "Removes a missing member, whose replication slots are then dropped. Only the leader accepts it. It is the last step of `tamadactl remove-member`.")
                 .body("`member`.")
                 .answers(200, "Removed.")
                 .answers(400, "The body does not name a member.")
@@ -61,23 +62,27 @@ final class RemoveMemberEndpoint {
         ClusterView view = status.view();
         String slot = SlotNames.of(name);
         if (view == null || !status.storeReachable()) {
-            return Response.text(503, "The DCS is unreachable; nothing was changed");
+            return Response.error(
+                    503, ErrorCode.DCS_UNAVAILABLE, "The DCS is unreachable; nothing was changed");
         }
         if (view.members().keySet().stream().map(SlotNames::of).anyMatch(slot::equals)) {
-            return Response.text(
+            return Response.error(
                     409,
+                    ErrorCode.MEMBER_RUNNING,
                     name
                             + " is still a member; stop its agent, and wait until its key has left the DCS");
         }
         if (status.settings().permanentSlots().get(slot) instanceof SlotDefinition.Physical) {
-            return Response.text(
+            return Response.error(
                     409,
+                    ErrorCode.INVALID_STATE,
                     "%s has a permanent slot; delete slots.%s from the dynamic configuration"
                             .formatted(name, slot));
         }
         Predicate<ClusterView> removed = seen -> !seen.status().retainSlots().contains(slot);
         if (removed.test(view)) {
-            return Response.text(404, "No member named " + name + " is missing");
+            return Response.error(
+                    404, ErrorCode.NOTHING_TO_DO, "No member named " + name + " is missing");
         }
         Duration timeout = status.settings().timings().retryTimeout();
         Response done = Response.text(200, name + " was removed");
@@ -90,8 +95,9 @@ final class RemoveMemberEndpoint {
         ClusterView after = node.status().view();
         return after != null && removed.test(after)
                 ? done
-                : Response.text(
+                : Response.error(
                         503,
+                        ErrorCode.RESULT_UNKNOWN,
                         "The DCS does not show the removal of "
                                 + name
                                 + " yet; check with tamadactl list");

@@ -1,5 +1,6 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.internal.Values;
@@ -23,13 +24,14 @@ final class RestartRequests {
 
         record Later(RestartFilter filter, Instant at) implements Parsed {}
 
-        record Refused(int status, String text) implements Parsed {}
+        record Refused(int status, ErrorCode code, String text) implements Parsed {}
     }
 
     /// @param now wall time
     static Parsed parse(Map<String, @Nullable Object> body, boolean paused, Instant now) {
         if (paused && body.containsKey("schedule")) {
-            return new Parsed.Refused(500, "Can't schedule restart in the paused state");
+            return new Parsed.Refused(
+                    500, ErrorCode.PAUSED, "Can't schedule restart in the paused state");
         }
         RestartFilter filter = RestartFilter.NONE;
         Instant at = null;
@@ -40,7 +42,7 @@ final class RestartRequests {
                     switch (Schedules.parse("restart", value, now)) {
                         case Schedules.Result.At(var timestamp) -> at = timestamp.toInstant();
                         case Schedules.Result.Refused(int status, String text) -> {
-                            return new Parsed.Refused(status, text);
+                            return new Parsed.Refused(status, ErrorCode.INVALID_REQUEST, text);
                         }
                     }
                 }
@@ -96,7 +98,7 @@ final class RestartRequests {
     }
 
     private static Parsed.Refused bad(String text) {
-        return new Parsed.Refused(400, text);
+        return new Parsed.Refused(400, ErrorCode.INVALID_REQUEST, text);
     }
 
     /// Returns the error message for an invalid version, or null.

@@ -104,7 +104,7 @@ public final class Routes implements AutoCloseable {
                 Operation.of("Returns the result of a command sent with `async=true`.")
                         .answers(
                                 200,
-                                "An object with `command`, `began`, `status` and `answer`. The last two are null while the command is running.")
+                                "An object with `command`, `began`, `status`, `error` and `answer`. The last three are null while the command is running, and `error` is its error code, if it has one.")
                         .answers(
                                 404,
                                 "Unknown operation ID. Only the last 100 operations are kept."),
@@ -236,7 +236,9 @@ public final class Routes implements AutoCloseable {
                                 ConfigEndpoint.DRY_RUN,
                                 "If `true`, validates the change without applying it, and returns the resulting `config` with `notes`.")
                         .answers(400, "The body is not a JSON object or contains an invalid value.")
-                        .answers(409, "The configuration was changed concurrently.")
+                        .answers(
+                                409,
+                                "Concurrent changes of the configuration have come first too many times.")
                         .answers(502, "The DCS rejected the write.")
                         .answers(503, DCS_UNREACHABLE),
                 config::patch);

@@ -1,5 +1,6 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DcsEntry;
@@ -85,19 +86,27 @@ final class StoreCommands {
             throws InterruptedException {
         return read() instanceof ReadResult.Seen(ClusterView view)
                         && !expected.equals(key.apply(view))
-                ? Response.text(
-                        409, "The " + subject + " was changed concurrently; retry the request")
-                : Response.text(
-                        502, "The DCS rejected the change of the " + subject + ": " + reason);
+                ? Response.error(
+                        409,
+                        ErrorCode.CONFLICT,
+                        "The " + subject + " was changed concurrently; retry the request")
+                : Response.error(
+                        502,
+                        ErrorCode.DCS_REJECTED,
+                        "The DCS rejected the change of the " + subject + ": " + reason);
     }
 
     static Response unreachable(String problem) {
-        return Response.text(503, "The DCS is unreachable; nothing was changed: " + problem);
+        return Response.error(
+                503,
+                ErrorCode.DCS_UNAVAILABLE,
+                "The DCS is unreachable; nothing was changed: " + problem);
     }
 
     static Response uncertain(String problem) {
-        return Response.text(
+        return Response.error(
                 503,
+                ErrorCode.RESULT_UNKNOWN,
                 "The DCS did not respond; the change may or may not have been applied, so check before retrying: "
                         + problem);
     }

@@ -1,5 +1,6 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
@@ -78,7 +79,8 @@ final class SwitchoverEndpoint {
         ClusterSettings settings = settings(view);
         return switch (SwitchoverRequests.parse(
                 action, body, settings.paused(), node.time().wall())) {
-            case Parsed.Refused(int status, String text) -> Response.text(status, text);
+            case Parsed.Refused(int status, ErrorCode code, String text) ->
+                    Response.error(status, code, text);
             case Parsed.Asked asked -> asked(asked, view, settings);
         };
     }
@@ -91,9 +93,9 @@ final class SwitchoverEndpoint {
     private Response asked(Parsed.Asked asked, ClusterView view, ClusterSettings settings)
             throws InterruptedException {
         if (asked.at() == null) {
-            String impossible = impossible(asked, view, settings);
+            Response impossible = impossible(asked, view, settings);
             if (impossible != null) {
-                return Response.text(412, impossible);
+                return impossible;
             }
         }
         Semaphore hints = new Semaphore(0);
@@ -105,23 +107,30 @@ final class SwitchoverEndpoint {
                                 ? Response.text(202, "Switchover scheduled")
                                 : result(asked, holder(view), settings, hints);
                 case WriteResult.Refused _ ->
-                        Response.text(503, "failed to write failover key into DCS");
+                        Response.error(
+                                503,
+                                ErrorCode.DCS_REJECTED,
+                                "failed to write failover key into DCS");
                 case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
             };
         }
     }
 
-    /// Returns the reason why the request is not possible, or null.
-    private @Nullable String impossible(
+    /// Returns the refusal of a request that is not possible, or null.
+    private @Nullable Response impossible(
             Parsed.Asked asked, ClusterView view, ClusterSettings settings)
             throws InterruptedException {
         return switch (SwitchoverRequests.candidates(asked, view, settings)) {
-            case Candidates.Impossible(String text) -> text;
+            case Candidates.Impossible(ErrorCode code, String text) ->
+                    Response.error(412, code, text);
             case Candidates.Found(List<MemberStatus> members) ->
                     anyIsFit(asked.toStore(), members, Eligibility.of(view, settings))
                             ? null
-                            : SwitchoverRequests.impossible(
-                                    asked, "no good candidates have been found");
+                            : Response.error(
+                                    412,
+                                    ErrorCode.NO_CANDIDATE,
+                                    SwitchoverRequests.impossible(
+                                            asked, "no good candidates have been found"));
         };
     }
 
@@ -176,8 +185,9 @@ final class SwitchoverEndpoint {
                 }
             }
         }
-        return Response.text(
+        return Response.error(
                 503,
+                ErrorCode.RESULT_UNKNOWN,
                 asked.action().title()
                         + " status unknown after "
                         + seconds
@@ -202,7 +212,7 @@ final class SwitchoverEndpoint {
                             : asked.action().wonByOther(now, candidate));
         }
         return view.failover() == null && (now != null || !moved)
-                ? Response.text(503, asked.action().title() + " failed")
+                ? Response.error(503, ErrorCode.FAILED, asked.action().title() + " failed")
                 : null;
     }
 
@@ -224,7 +234,8 @@ final class SwitchoverEndpoint {
                             && view.failover().value() instanceof FailoverRequest.Switchover s
                             && s.scheduledAt() != null ->
                     cancel(view.failover());
-            case ReadResult.Seen _ -> Response.text(404, "no switchover is scheduled");
+            case ReadResult.Seen _ ->
+                    Response.error(404, ErrorCode.NOTHING_TO_DO, "no switchover is scheduled");
         };
     }
 

@@ -1,6 +1,7 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
@@ -86,7 +87,7 @@ final class SwitchoverRequests {
             }
         }
 
-        record Refused(int status, String text) implements Parsed {}
+        record Refused(int status, ErrorCode code, String text) implements Parsed {}
     }
 
     /// @param asked the action that the request path names
@@ -120,20 +121,25 @@ final class SwitchoverRequests {
                 return bad("Failover can't be scheduled");
             }
             if (paused) {
-                return bad("Can't schedule switchover in the paused state");
+                return new Parsed.Refused(
+                        400, ErrorCode.PAUSED, "Can't schedule switchover in the paused state");
             }
             switch (Schedules.parse("switchover", scheduled, now)) {
                 case Schedules.Result.At(var timestamp) -> at = timestamp;
                 case Schedules.Result.Refused(int status, String text) -> {
-                    return new Parsed.Refused(status, text);
+                    return new Parsed.Refused(status, ErrorCode.INVALID_REQUEST, text);
                 }
             }
         }
         if (paused && candidate == null) {
-            return bad("Switchover is possible only to a specific candidate in a paused state");
+            return new Parsed.Refused(
+                    400,
+                    ErrorCode.PAUSED,
+                    "Switchover is possible only to a specific candidate in a paused state");
         }
         if (leader != null && leader.equals(candidate)) {
-            return bad("Switchover target and source are the same");
+            return new Parsed.Refused(
+                    400, ErrorCode.IS_LEADER, "Switchover target and source are the same");
         }
         Duration maxGap = null;
         Object gap = body.get("max_gap");
@@ -155,7 +161,7 @@ final class SwitchoverRequests {
     }
 
     private static Parsed.Refused bad(String text) {
-        return new Parsed.Refused(400, text);
+        return new Parsed.Refused(400, ErrorCode.INVALID_REQUEST, text);
     }
 
     private static @Nullable MemberName name(@Nullable Object value) {
@@ -170,12 +176,12 @@ final class SwitchoverRequests {
             }
         }
 
-        record Impossible(String text) implements Candidates {}
+        record Impossible(ErrorCode code, String text) implements Candidates {}
     }
 
     static Candidates candidates(Parsed.Asked asked, ClusterView view, ClusterSettings settings) {
         if (asked.leader() != null && !view.leader().isHeldBy(asked.leader())) {
-            return new Candidates.Impossible("leader name does not match");
+            return new Candidates.Impossible(ErrorCode.CONFLICT, "leader name does not match");
         }
         boolean priority = settings.replication() instanceof ReplicationMode.Priority;
         MemberName candidate = asked.candidate();
@@ -183,11 +189,13 @@ final class SwitchoverRequests {
             if (asked.action() == Action.SWITCHOVER
                     && priority
                     && !view.sync().value().lists(candidate)) {
-                return new Candidates.Impossible("candidate name does not match with sync_standby");
+                return new Candidates.Impossible(
+                        ErrorCode.NO_CANDIDATE, "candidate name does not match with sync_standby");
             }
             MemberStatus member = view.member(candidate);
             return member == null
-                    ? new Candidates.Impossible("candidate does not exists")
+                    ? new Candidates.Impossible(
+                            ErrorCode.NO_SUCH_MEMBER, "candidate does not exists")
                     : new Candidates.Found(List.of(member));
         }
         if (priority) {
@@ -213,6 +221,7 @@ final class SwitchoverRequests {
                 members.stream().filter(m -> site == null || site.equals(m.site())).toList();
         return there.isEmpty()
                 ? new Candidates.Impossible(
+                        ErrorCode.NO_CANDIDATE,
                         impossible(
                                 asked,
                                 site == null ? otherwise : "site " + site + " has no candidate"))

@@ -1,6 +1,7 @@
 package io.tamada.rest.http;
 
 import io.tamada.dcs.Json;
+import io.tamada.dcs.peer.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -59,9 +60,28 @@ public final class Response {
         return new Response(status, PLAIN, text.getBytes(StandardCharsets.UTF_8), Map.of());
     }
 
+    /// Returns the response to a command that was not carried out.
+    public static Response error(int status, ErrorCode code, String text) {
+        return text(status, text).with(ErrorCode.HEADER, code.text());
+    }
+
+    /// Returns this response with the code that its status implies, unless it has one.
+    public Response coded() {
+        ErrorCode implied = ErrorCode.ofStatus(status);
+        return implied == null || code() != null ? this : with(ErrorCode.HEADER, implied.text());
+    }
+
+    /// Returns the text of its [ErrorCode]; null if it has none.
+    public @Nullable String code() {
+        return headers.get(ErrorCode.HEADER);
+    }
+
     /// Refuses a request because of the load. Nothing has been done for it.
     public static Response busy() {
-        return text(503, "This member is handling too many requests; try again later")
+        return error(
+                        503,
+                        ErrorCode.BUSY,
+                        "This member is handling too many requests; try again later")
                 .with("Retry-After", "1");
     }
 
@@ -139,6 +159,6 @@ public final class Response {
                         System.Logger.Level.ERROR,
                         "REST: " + request.method() + " " + request.path() + " failed",
                         e);
-        return text(500, "Internal error; see the log of this member");
+        return error(500, ErrorCode.FAILED, "Internal error; see the log of this member");
     }
 }

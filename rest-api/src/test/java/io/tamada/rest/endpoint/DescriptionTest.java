@@ -3,6 +3,7 @@ package io.tamada.rest.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.rest.FakeNode;
 import io.tamada.rest.HostPort;
 import io.tamada.rest.RawHttp;
@@ -49,6 +50,16 @@ class DescriptionTest {
             is in `restapi.trusted_origins` (see [Security](../security.md#pages-in-a-browser)). After 100 failed authentication
             attempts, a client address is limited to two attempts per second; further attempts get 429.
 
+            ## Error codes
+
+            The status and the text of a response are Patroni's, and do not always tell the cause. A member that does not carry out a command
+            therefore also sends the header `Tamada-Error`. Programs should read that, and fall back on the status if it is missing or has a code
+            that they do not know. A request that is forwarded through `/members` gets only a code that its status implies.
+            Nothing was changed unless the code is `failed` or `result_unknown`.
+
+            | Code | Meaning |
+            |---|---|
+            ERROR_CODES
             ## Asynchronous commands
 
             Every protected command except `/failsafe` accepts `async=true`. It then returns 202 as soon as the command starts.
@@ -122,7 +133,15 @@ class DescriptionTest {
                                         route -> guard(route) + details(route.operation()),
                                         LinkedHashMap::new,
                                         Collectors.toList()));
-        StringBuilder text = new StringBuilder(INTRODUCTION);
+        StringBuilder codes = new StringBuilder();
+        for (ErrorCode code : ErrorCode.values()) {
+            codes.append("| `")
+                    .append(code.text())
+                    .append("` | ")
+                    .append(code.meaning())
+                    .append(" |\n");
+        }
+        StringBuilder text = new StringBuilder(INTRODUCTION.replace("ERROR_CODES", codes));
         for (List<Routes.Described> some : alike.values()) {
             Routes.Described first = some.getFirst();
             text.append("\n## ")

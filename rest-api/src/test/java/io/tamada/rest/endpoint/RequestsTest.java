@@ -3,6 +3,7 @@ package io.tamada.rest.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
@@ -84,7 +85,9 @@ class RequestsTest {
             })
     void restartsAreRefused(String body, int status, String text) {
         assertThat(RestartRequests.parse(Json.parseObject(body), false, NOW))
-                .isEqualTo(new RestartRequests.Parsed.Refused(status, text));
+                .isEqualTo(
+                        new RestartRequests.Parsed.Refused(
+                                status, ErrorCode.INVALID_REQUEST, text));
     }
 
     @Test
@@ -110,7 +113,9 @@ class RequestsTest {
         assertThat(RestartRequests.parse(Json.parseObject("{\"schedule\": \"x\"}"), true, NOW))
                 .isEqualTo(
                         new RestartRequests.Parsed.Refused(
-                                500, "Can't schedule restart in the paused state"));
+                                500,
+                                ErrorCode.PAUSED,
+                                "Can't schedule restart in the paused state"));
     }
 
     @ParameterizedTest
@@ -136,7 +141,15 @@ class RequestsTest {
     void switchoversAreRefused(
             SwitchoverRequests.Action action, boolean paused, String body, String text) {
         assertThat(SwitchoverRequests.parse(action, Json.parseObject(body), paused, NOW))
-                .isEqualTo(new SwitchoverRequests.Parsed.Refused(400, text));
+                .isEqualTo(
+                        new SwitchoverRequests.Parsed.Refused(
+                                400,
+                                text.contains("paused")
+                                        ? ErrorCode.PAUSED
+                                        : text.contains("the same")
+                                                ? ErrorCode.IS_LEADER
+                                                : ErrorCode.INVALID_REQUEST,
+                                text));
     }
 
     @Test

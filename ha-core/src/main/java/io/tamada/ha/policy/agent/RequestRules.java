@@ -72,7 +72,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
                             ? obstacle()
                             : "cannot check the restart conditions: PostgreSQL is not responding";
             if (obstacle != null) {
-                return refuse(id, Reason.FAILED, obstacle);
+                return refuse(id, Reason.NOT_READY, obstacle);
             }
         }
         // The request may arrive in the same cycle as the change that it is meant to apply.
@@ -222,7 +222,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
 
     private Decision remove(MemberName name, long id) {
         if (d.seen.lease() == null) {
-            return refuse(id, Reason.FAILED, "only the leader can remove a member");
+            return refuse(id, Reason.NOT_READY, "only the leader can remove a member");
         }
         LeaderState.expires(d, SlotNames.of(name));
         return done(id);
