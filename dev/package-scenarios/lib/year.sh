@@ -197,8 +197,7 @@ add_host() {
 retire_host() {
     block operations 'Remove a member' | head -n 1 | run 3
     use_members 1 2 4
-    block operations 'Remove a member' | tail -n 1 | run 1
-    eventually on 1 tamadactl --strict-exit remove-member demo node3 --force
+    block operations 'Remove a member' | tail -n 1 | sed 's/node2/node3/' | run 1
     list_partners
     cut_power 3
 }

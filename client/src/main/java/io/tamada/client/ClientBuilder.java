@@ -11,6 +11,7 @@ import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class ClientBuilder {
     private @Nullable TimeSource time;
     private Sleeper sleeper = Sleeper.REAL_TIME;
     private boolean deferTls;
+    private @Nullable Duration timeout;
 
     ClientBuilder(Function<DcsProviders, ConfigDocument> configuration) {
         this.configuration = configuration;
@@ -70,6 +72,13 @@ public final class ClientBuilder {
     /// Sets the listener for the progress of long operations. Default: none.
     public ClientBuilder progress(ProgressListener listener) {
         progress = listener;
+        return this;
+    }
+
+    /// Sets the time that a call may take, as [ClusterClient#withTimeout] does. Default: only the
+    /// limits of each request and wait.
+    public ClientBuilder timeout(Duration limit) {
+        timeout = limit;
         return this;
     }
 
@@ -118,6 +127,7 @@ public final class ClientBuilder {
         return new ClusterClient(
                 new ClusterAccess(dcs, api, clock, sleeper, progress),
                 api,
-                new PrimaryTracker(name, dcs.group(), settings));
+                new PrimaryTracker(name, dcs.group(), settings),
+                timeout);
     }
 }

@@ -37,9 +37,17 @@ public class ClientException extends RuntimeException {
     public static final class InvalidRequest extends ClientException {
         private static final long serialVersionUID = 1L;
 
-        /// @param reason a one-line description for the operator
-        public InvalidRequest(String reason) {
-            super(reason);
+        private final Reason reason;
+
+        /// @param message a one-line description for the operator
+        public InvalidRequest(Reason reason, String message) {
+            super(message);
+            this.reason = reason;
+        }
+
+        /// Returns why the request is invalid.
+        public Reason reason() {
+            return reason;
         }
     }
 

@@ -2,16 +2,18 @@ package io.tamada.client;
 
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.internal.AgentSurvey;
+import io.tamada.client.internal.CallLimit;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ConfigWait;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.HealthCheck;
+import io.tamada.client.internal.HealthWait;
 import io.tamada.client.internal.HttpMemberApi;
 import io.tamada.client.internal.LeaderChange;
 import io.tamada.client.internal.MemberFacts;
-import io.tamada.client.internal.MemberOperations;
 import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.client.internal.RestReply;
+import io.tamada.client.internal.Results;
 import io.tamada.client.internal.config.ConfigChange;
 import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.client.internal.config.ConfigPast;
@@ -35,9 +37,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -49,21 +52,38 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// Calls are blocking and thread-safe. An invalid request returns [Outcome#REFUSED] with the
-/// reason. Every call throws [ClientException.Unavailable] if the DCS cannot be read. [#prepare()]
-/// has the same operations in two steps, with more options, and the rare ones.
+/// Calls are blocking and thread-safe. An invalid request returns [Outcome#REFUSED] with a
+/// [Reason]. A request for the state that already holds succeeds with [Reason#ALREADY_DONE]. Every
+/// call throws [ClientException.Unavailable] if the DCS cannot be read. [#prepare()] has the same
+/// operations in two steps, with more options, and the rare ones.
 public final class ClusterClient implements AutoCloseable {
 
-    private final ClusterAccess access;
+    private final ClusterAccess shared;
     private final HttpMemberApi api;
     private final PrimaryTracker primary;
-    private final Set<Subscription> watches = ConcurrentHashMap.newKeySet();
+    private final Set<Subscription> watches;
+    private final @Nullable Duration timeout;
 
-    ClusterClient(ClusterAccess access, HttpMemberApi api, PrimaryTracker primary) {
-        this.access = access;
+    ClusterClient(
+            ClusterAccess shared,
+            HttpMemberApi api,
+            PrimaryTracker primary,
+            @Nullable Duration timeout) {
+        this(shared, api, primary, ConcurrentHashMap.newKeySet(), timeout);
+    }
+
+    private ClusterClient(
+            ClusterAccess shared,
+            HttpMemberApi api,
+            PrimaryTracker primary,
+            Set<Subscription> watches,
+            @Nullable Duration timeout) {
+        this.shared = shared;
         this.api = api;
         this.primary = primary;
-        primary.register(this, listener -> new ClusterWatch(access.dcs(), listener));
+        this.watches = watches;
+        this.timeout = timeout;
+        primary.register(this, listener -> new ClusterWatch(shared.dcs(), listener, null));
     }
 
     /// Returns a builder for a YAML file: a member's configuration, or a file with only `scope`,
@@ -85,40 +105,58 @@ public final class ClusterClient implements AutoCloseable {
         return new ClientBuilder(_ -> configuration);
     }
 
+    /// Returns a view of this client in which no call takes longer than this. It shares the
+    /// connections and need not be closed; closing either closes both.
+    ///
+    /// An operation that runs out of time returns [Reason#TIMED_OUT], and sends nothing more. What
+    /// a member has accepted goes on. A call without an [OperationResult] throws
+    /// [ClientException.Unavailable].
+    public ClusterClient withTimeout(Duration limit) {
+        return new ClusterClient(shared, api, primary, watches, limit);
+    }
+
+    /// Returns the context of a call that begins now.
+    private ClusterAccess call() {
+        return shared.limited(timeout);
+    }
+
     /// Returns the cluster name.
     public String scope() {
-        return access.dcs().name();
+        return shared.dcs().name();
     }
 
     /// Returns whether the configuration is that of a Citus cluster.
     public boolean isCitus() {
-        return access.dcs().isCitus();
+        return shared.dcs().isCitus();
     }
 
     /// Returns the selected Citus group; null for all groups, and without Citus.
     public @Nullable Integer group() {
-        return access.dcs().group();
+        return shared.dcs().group();
     }
 
     /// Reads everything that the DCS has about the cluster, or about one Citus group.
     public ClusterSnapshot snapshot() {
-        return new ClusterSnapshot(access.dcs().read());
+        return new ClusterSnapshot(call().dcs().read());
     }
 
     /// Reads each selected Citus group; a single snapshot without Citus.
     public List<ClusterSnapshot> snapshots() {
-        return access.dcs().readAll().stream().map(ClusterSnapshot::new).toList();
+        return call().dcs().readAll().stream().map(ClusterSnapshot::new).toList();
     }
 
     /// Like [#snapshots()], but asks the agents if the DCS is unavailable. It finds them by the
-    /// addresses in a member's configuration.
+    /// addresses in a member's configuration. The client's timeout applies to each of the two
+    /// attempts.
     ///
     /// @throws ClientException.Unavailable if no agent responds either
     public List<ClusterSnapshot> survey() {
         try {
             return snapshots();
         } catch (ClientException.Unavailable outage) {
-            GroupView reported = new AgentSurvey(access.dcs(), api).view();
+            GroupView reported =
+                    new AgentSurvey(shared.dcs(), call().dcs().limit().on(api.among(scope())))
+                            .view();
             if (reported == null) {
                 throw outage;
             }
@@ -128,7 +166,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /// Returns the members and whether the cluster is paused.
     public ClusterState state() {
-        return ClusterState.of(access.dcs().read());
+        return ClusterState.of(call().dcs().read());
     }
 
     /// Returns the members, sorted by name.
@@ -139,18 +177,26 @@ public final class ClusterClient implements AutoCloseable {
     /// Asks all members, and returns whether the cluster is healthy, why not, and what a failover
     /// would do now. A member that does not respond within two seconds is unreachable.
     public ClusterHealth health() {
+        ClusterAccess access = call();
         return access.health(access.dcs().read());
     }
 
     /// Like [#health()], for a snapshot that was just taken.
     public ClusterHealth health(ClusterSnapshot seen) {
-        return access.health(seen.group);
+        return call().health(seen.group);
+    }
+
+    /// Waits until [#health()] is [ClusterHealth.State#HEALTHY], also through an outage of the DCS.
+    /// Otherwise the reason is [Reason#TIMED_OUT], and the message has the last verdict.
+    public OperationResult awaitHealthy(Duration limit) {
+        return HealthWait.await(shared, limit, timeout);
     }
 
     /// Runs the checks of `tamadactl doctor` on a snapshot that was just taken.
     ///
     /// @throws ClientException.InvalidRequest if the cluster does not exist
     public Diagnosis diagnose(ClusterSnapshot seen) {
+        ClusterAccess access = call();
         return new Diagnosis(
                 seen.outage()
                         .map(outage -> HealthCheck.withoutDcs(access, seen.group, outage))
@@ -160,13 +206,14 @@ public final class ClusterClient implements AutoCloseable {
     /// Reads the decision journals of some members of a snapshot, as `tamadactl why` does. The
     /// progress listener gets a warning for each journal that is not available.
     public Explanation explain(ClusterSnapshot seen, List<MemberStatus> members) {
-        return new Explanation(ClusterJournal.read(access, seen.group, List.copyOf(members)));
+        return new Explanation(ClusterJournal.read(call(), seen.group, List.copyOf(members)));
     }
 
     /// Asks members for their status, which is more recent than that in the DCS.
     ///
     /// @return the reports in the order of the members
     public List<MemberReport> reports(List<MemberStatus> members) {
+        ClusterAccess access = call();
         return MemberFacts.concurrently(members, m -> access.api().get(m, "patroni").report());
     }
 
@@ -174,7 +221,7 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @throws ClientException with the reason if it does not report them
     public MemberVersions versions(MemberStatus member) {
-        RestReply reply = access.api().get(member, null);
+        RestReply reply = call().api().get(member, null);
         MemberReport report = reply.report();
         Object patroni = ConfigDocument.of(report.document()).at("patroni", "version");
         if (patroni == null) {
@@ -187,7 +234,7 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @throws ClientException with the reason if it does not report one
     public long agentPid(MemberStatus member) {
-        RestReply reply = access.api().get(member, "live");
+        RestReply reply = call().api().get(member, "live");
         if (reply.statusOrZero() == 200
                 && reply.report().document().get("pid") instanceof Number pid) {
             return pid.longValue();
@@ -199,12 +246,12 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @throws ClientException if the DCS is external
     public List<StoreServers.Server> storeServers() {
-        return access.dcs().storeServers();
+        return call().dcs().storeServers();
     }
 
     /// Returns the timeline switches, oldest first.
     public List<TimelineHistory.Switch> history() {
-        TimelineHistory history = access.dcs().read().view().history();
+        TimelineHistory history = call().dcs().read().view().history();
         return history == null ? List.of() : history.switches();
     }
 
@@ -212,7 +259,16 @@ public final class ClusterClient implements AutoCloseable {
     /// positions. The listener runs on a dedicated thread until the subscription or this client is
     /// closed.
     public Subscription watch(Consumer<ClusterState> listener) {
-        Subscription watch = new ClusterWatch(access.dcs(), (state, _) -> listener.accept(state));
+        return kept(new ClusterWatch(shared.dcs(), (state, _) -> listener.accept(state), null));
+    }
+
+    /// Like [#watch(Consumer)], and also reports when the DCS is lost and when it is back.
+    public Subscription watch(ClusterListener listener) {
+        return kept(
+                new ClusterWatch(shared.dcs(), (state, _) -> listener.changed(state), listener));
+    }
+
+    private Subscription kept(Subscription watch) {
         watches.add(watch);
         return () -> {
             watches.remove(watch);
@@ -223,21 +279,22 @@ public final class ClusterClient implements AutoCloseable {
     /// Runs the action whenever the DCS may have changed, until the subscription or this client is
     /// closed. The action must not block: it is for waking a thread that takes its own snapshots.
     public Subscription onChange(Runnable action) {
-        return access.dcs().watch(_ -> action.run());
+        return shared.dcs().watch(_ -> action.run());
     }
 
     /// Returns the operations in their two-step form.
     public Operations prepare() {
-        return new Operations(access);
+        return new Operations(this::call);
     }
 
     /// Performs a switchover, which loses no commits. Waits for the result unless it is scheduled.
     public OperationResult switchover(SwitchoverRequest request) {
-        return checked(() -> prepare().switchover(snapshot(), request).run());
+        return performOn((prepared, seen) -> prepared.switchover(seen, request));
     }
 
     /// Checks the preconditions of [#switchover] without changing anything.
     public SwitchoverCheck checkSwitchover(SwitchoverRequest request) {
+        ClusterAccess access = call();
         try {
             return new LeaderChange(access, access.dcs().read()).check(request);
         } catch (InvalidRequest e) {
@@ -248,17 +305,17 @@ public final class ClusterClient implements AutoCloseable {
 
     /// Cancels a scheduled switchover.
     public OperationResult cancelSwitchover() {
-        return checked(() -> prepare().cancelSwitchover().run());
+        return perform(Operations::cancelSwitchover);
     }
 
     /// Promotes a member, with or without a leader. Commits that it has not received are lost.
     public OperationResult failover(String candidate) {
-        return checked(() -> prepare().failover(snapshot(), candidate).run());
+        return performOn((prepared, seen) -> prepared.failover(seen, candidate));
     }
 
     /// Disables automatic failover, and waits until the members have applied the change.
     public OperationResult pause() {
-        return checked(() -> prepare().pause().run());
+        return perform(Operations::pause);
     }
 
     /// Enables automatic failover again, and waits until the members have applied the change. It is
@@ -268,45 +325,53 @@ public final class ClusterClient implements AutoCloseable {
         Runnable refusal =
                 () -> {
                     throw new InvalidRequest(
+                            Reason.NO_LEADER,
                             "The cluster stays paused, because no leader responds. Stop any former primary, then use prepare().resume");
                 };
-        return checked(() -> prepare().resume(refusal).run());
+        return perform(prepared -> prepared.resume(refusal));
     }
 
     /// Returns the dynamic configuration.
     public ConfigDocument config() {
+        return config(call());
+    }
+
+    private static ConfigDocument config(ClusterAccess access) {
         Versioned<ConfigDocument> stored = access.dcs().read().view().config();
         return stored == null ? ConfigDocument.EMPTY : stored.value();
     }
 
     /// Merges nested maps into the dynamic configuration; null deletes a key. A top-level key may
-    /// be a [dotted path][ConfigDocument#with], such as `postgresql.parameters.work_mem`.
+    /// be a [dotted path][ConfigDocument#with], such as `postgresql.parameters.work_mem`. A value
+    /// may be a [Duration].
     public OperationResult editConfig(Map<String, ? extends @Nullable Object> patch) {
-        return editConfig(config -> ConfigChange.patched(config, patch));
+        return Results.repeatable(editConfig(config -> ConfigChange.patched(config, patch)));
     }
 
-    /// Replaces the dynamic configuration with the result of the function. The change is refused if
-    /// it adds a problem that [#checkConfig] reports, such as a misspelled setting or a value that
-    /// a member's PostgreSQL rejects, or if the configuration was modified concurrently. So is an
-    /// empty result, and a change that a member does not try because it rejects this client's
-    /// credentials. Other unknown keys are stored.
+    /// Replaces the dynamic configuration with the result of the function, which is called once.
+    /// Concurrent changes of other settings are kept; one of the same setting is a
+    /// [Reason#CONFLICT].
+    ///
+    /// The change is refused if it adds a problem that [#checkConfig] reports, such as a misspelled
+    /// setting or a value that a member's PostgreSQL rejects. So is an empty result, and a change
+    /// that a member does not try because it rejects this client's credentials. Other unknown keys
+    /// are stored.
     public OperationResult editConfig(UnaryOperator<ConfigDocument> change) {
-        return checked(() -> new ConfigEdit(access.dcs()).apply(access, change, false));
+        return checked(access -> new ConfigEdit(access).apply(change, false));
     }
 
     /// Like [#editConfig(UnaryOperator)], but refuses only an empty result and invalid values of
     /// the cluster's own settings, such as `ttl`. The members still keep out what they cannot run
     /// with.
     public OperationResult forceConfig(UnaryOperator<ConfigDocument> change) {
-        return checked(() -> new ConfigEdit(access.dcs()).apply(access, change, true));
+        return checked(access -> new ConfigEdit(access).apply(change, true));
     }
 
     /// Asks every member to try the result of the function, and changes nothing. If the function
     /// changes nothing, the present configuration is checked.
     public ConfigCheck checkConfig(UnaryOperator<ConfigDocument> change) {
-        ConfigDocument before = config();
-        return new ConfigReview(access, new ConfigChange(before, change.apply(before)))
-                .everywhere();
+        ClusterAccess access = call();
+        return new ConfigReview(access, ConfigChange.of(config(access), change)).everywhere();
     }
 
     /// Waits until the chosen members have applied the dynamic configuration and their last reload,
@@ -316,14 +381,15 @@ public final class ClusterClient implements AutoCloseable {
     /// what a member has rejected. The outcome is [Outcome#UNKNOWN] if a member is unreachable, or
     /// has not confirmed it within twice `loop_wait` and 30 seconds.
     public OperationResult awaitConfig(Predicate<MemberStatus> chosen) {
-        return ConfigWait.await(access, access.dcs().readAll(), chosen, _ -> true).result();
+        return checked(access ->
+                ConfigWait.await(access, access.dcs().readAll(), chosen, _ -> true).result());
     }
 
     /// Returns the last versions of the dynamic configuration, newest first.
     ///
     /// @throws ClientException if no member keeps a history
     public List<ConfigRevision> configHistory() {
-        return new ConfigPast(access).history();
+        return new ConfigPast(call()).history();
     }
 
     /// Returns what the dynamic configuration was before its last changes, with the pause of
@@ -333,7 +399,7 @@ public final class ClusterClient implements AutoCloseable {
     /// @throws ClientException.InvalidRequest if no member remembers it, or if it would promote or
     ///   demote the cluster
     public ConfigDocument previousConfig(ConfigDocument current, int steps) {
-        return new ConfigPast(access).previous(current, steps);
+        return new ConfigPast(call()).previous(current, steps);
     }
 
     /// Restores the dynamic configuration as it was before the last changes. A pause is left as it
@@ -341,34 +407,34 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @param steps the number of changes to undo, at least 1
     public OperationResult undoConfig(int steps) {
-        return forceConfig(current -> previousConfig(current, steps));
+        return checked(access ->
+                new ConfigEdit(access)
+                        .apply(current -> new ConfigPast(access).previous(current, steps), true));
     }
 
     /// Reloads the configuration file of a member.
     public OperationResult reload(String member) {
-        return checked(() -> prepare().reload(access.member(member)).run());
+        return performOn((prepared, seen) -> prepared.reload(shared.member(seen.group, member)));
     }
 
     /// Restarts a member's PostgreSQL, and waits for it unless it is scheduled.
     public OperationResult restart(String member, RestartOptions options) {
-        return checked(() -> {
-            ClusterSnapshot seen = snapshot();
-            MemberStatus chosen = access.member(seen.group, member);
-            return prepare()
-                    .restart(List.of(seen), chosen::equals, RestartRequest.of(options))
-                    .run();
+        return performOn((prepared, seen) -> {
+            MemberStatus chosen = shared.member(seen.group, member);
+            return prepared.restart(List.of(seen), chosen::equals, RestartRequest.of(options));
         });
     }
 
     /// Cancels a member's scheduled restart.
     public OperationResult cancelRestart(String member) {
-        return checked(() -> prepare().cancelRestart(access.member(member)).run());
+        return performOn(
+                (prepared, seen) -> prepared.cancelRestart(shared.member(seen.group, member)));
     }
 
     /// Restarts the members one at a time, with at most one switchover. Stops at the first member
     /// that fails to recover; a new call continues with the remaining members.
     public OperationResult rollingRestart(RollingRestartOptions options) {
-        return checked(() -> prepare().rollingRestart(options).run());
+        return perform(prepared -> prepared.rollingRestart(options));
     }
 
     /// Returns the steps that [#rollingRestart] would take now.
@@ -382,33 +448,39 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @param wait whether to wait until the standby runs again
     public OperationResult reinitialize(String member, boolean wait) {
-        return checked(() -> {
+        return checked(access -> {
             Operation<?> clone =
-                    prepare().reinitialize(List.of(access.member(member)), ReinitRequest.DEFAULT);
-            return wait ? clone.run() : clone.start();
+                    new Operations(() -> access)
+                            .reinitialize(List.of(access.member(member)), ReinitRequest.DEFAULT);
+            return wait ? clone.completed() : clone.requested();
         });
     }
 
-    /// Removes a member that [#health()] lists as missing. Its replication slots are dropped, so it
-    /// may need a new clone if it returns.
+    /// Removes a member whose agent and PostgreSQL have been stopped: its key, its voter in an
+    /// embedded DCS and its replication slots. It may need a new clone if it returns.
+    ///
+    /// The call waits until the member is known to be down, which takes up to `ttl` unless it was
+    /// shut down cleanly, and until neither commits nor failsafe mode depend on it. It can be
+    /// repeated at any point. For a member that runs, the reason is [Reason#MEMBER_RUNNING] if it
+    /// is safe to stop, and otherwise [Reason#IS_LEADER] or [Reason#MEMBER_NEEDED].
     public OperationResult removeMember(String member) {
-        return checked(() -> operations().remove(member));
+        return perform(prepared -> prepared.removeMember(member));
     }
 
     /// Converts the cluster to a standby cluster that replicates from `source`, and waits up to 15
     /// minutes for the standby leader.
     ///
     /// If the shutdown checkpoint of the old primary was not archived, the outcome is
-    /// [Outcome#REFUSED] although the cluster was demoted. Do not promote another cluster from the
-    /// archive in that case.
+    /// [Outcome#REFUSED] with [Reason#FAILED], although the cluster was demoted. Do not promote
+    /// another cluster from the archive in that case.
     public OperationResult demoteCluster(StandbySource source) {
-        return checked(() -> prepare().demoteCluster(source).run());
+        return perform(prepared -> prepared.demoteCluster(source));
     }
 
     /// Promotes a standby cluster, and waits up to 15 minutes for its primary. Demote or stop the
     /// source cluster first; otherwise both accept writes (split-brain).
     public OperationResult promoteCluster() {
-        return checked(() -> prepare().promoteCluster().run());
+        return perform(Operations::promoteCluster);
     }
 
     /// Checks on every member whether a major upgrade is possible. Changes nothing.
@@ -422,20 +494,26 @@ public final class ClusterClient implements AutoCloseable {
     /// The outcome is [Outcome#REFUSED] if the check finds a problem or the agents have rolled
     /// back.
     public OperationResult upgrade(UpgradeOptions options) {
-        return checked(
-                () -> awaitUpgrade(options).orElseGet(() -> prepare().upgrade(options).run()));
+        return Results.repeatable(
+                checked(access ->
+                        new MajorUpgrade(access)
+                                .rejoin(options)
+                                .orElseGet(() ->
+                                        new Operations(() -> access)
+                                                .upgrade(options)
+                                                .completed())));
     }
 
     /// Waits for an upgrade to these programs that an earlier call has started.
     ///
     /// @return empty if none is in progress
     public Optional<OperationResult> awaitUpgrade(UpgradeOptions options) {
-        return new MajorUpgrade(access).rejoin(options);
+        return new MajorUpgrade(call()).rejoin(options).map(Results::repeatable);
     }
 
     /// Returns the state of the current or last major upgrade; empty if there has been none.
     public Optional<UpgradeStatus> upgradeStatus() {
-        return new MajorUpgrade(access).status();
+        return new MajorUpgrade(call()).status();
     }
 
     /// Returns to the version before an unfinished major upgrade.
@@ -443,23 +521,44 @@ public final class ClusterClient implements AutoCloseable {
     /// @param discardWrites true to roll back even after the new primary has started, which
     ///   discards its commits. The upgraded data is kept beside each data directory
     public OperationResult rollBackUpgrade(boolean discardWrites) {
-        return checked(() -> new MajorUpgrade(access).rollBack(discardWrites));
+        return Results.repeatable(
+                checked(access -> new MajorUpgrade(access).rollBack(discardWrites)));
     }
 
     /// Upgrades the held standby and deletes the old data. There is no rollback afterwards.
     public OperationResult finishUpgrade() {
-        return checked(() -> new MajorUpgrade(access).finish());
+        return Results.repeatable(checked(access -> new MajorUpgrade(access).finish()));
     }
 
-    private MemberOperations operations() {
-        return new MemberOperations(access);
+    /// Prepares and runs an operation within one timeout.
+    private OperationResult perform(Function<Operations, Operation<?>> preparation) {
+        return checked(access -> preparation.apply(new Operations(() -> access)).completed());
     }
 
-    private static OperationResult checked(Supplier<OperationResult> operation) {
+    /// The same for an operation that starts from the current state.
+    private OperationResult performOn(
+            BiFunction<Operations, ClusterSnapshot, Operation<?>> preparation) {
+        return checked(access ->
+                preparation
+                        .apply(
+                                new Operations(() -> access),
+                                new ClusterSnapshot(access.dcs().read()))
+                        .completed());
+    }
+
+    /// Both exceptions come before the first change; after it, the operations return a result.
+    private OperationResult checked(Function<ClusterAccess, OperationResult> operation) {
+        ClusterAccess access = call();
+        CallLimit limit = access.dcs().limit();
         try {
-            return operation.get();
+            return limit.judge(operation.apply(access));
         } catch (InvalidRequest e) {
-            return new OperationResult(Outcome.REFUSED, Errors.text(e));
+            return limit.judge(Results.refused(e));
+        } catch (ClientException.Unavailable e) {
+            if (!limit.hasPassed()) {
+                throw e;
+            }
+            return Results.refused(Reason.TIMED_OUT, Errors.text(e));
         }
     }
 
@@ -468,7 +567,7 @@ public final class ClusterClient implements AutoCloseable {
     public void close() {
         watches.forEach(Subscription::close);
         primary.close();
-        access.dcs().close();
+        shared.dcs().close();
         api.close();
     }
 }

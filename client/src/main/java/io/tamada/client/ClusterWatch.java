@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the DCS on each change notification, and periodically in case a notification is lost.
 final class ClusterWatch implements Subscription {
@@ -20,12 +21,20 @@ final class ClusterWatch implements Subscription {
 
     private final ClusterDcs dcs;
     private final PrimaryTracker.Listener listener;
+    private final @Nullable ClusterListener outages;
     private final Semaphore changed = new Semaphore(1);
     private final Subscription hints;
     private final Thread thread;
     private volatile boolean closed;
 
-    ClusterWatch(ClusterDcs dcs, PrimaryTracker.Listener listener) {
+    // Used only by the thread.
+    private @Nullable List<Object> reported;
+    private boolean failing;
+
+    /// @param outages is told when the DCS is lost and back; null for nobody
+    ClusterWatch(
+            ClusterDcs dcs, PrimaryTracker.Listener listener, @Nullable ClusterListener outages) {
+        this.outages = outages;
         this.dcs = dcs;
         this.listener = listener;
         hints = dcs.watch(_ -> changed.release());
@@ -33,29 +42,54 @@ final class ClusterWatch implements Subscription {
     }
 
     private void follow() {
-        List<Object> reported = null;
-        boolean failing = false;
         while (!closed && Sleeper.REAL_TIME.sleep(POLL_INTERVAL, changed)) {
             changed.drainPermits();
             try {
-                GroupView group = dcs.read();
-                ClusterState state = ClusterState.of(group);
-                SystemId systemId = group.view().systemId();
-                failing = false;
-                List<Object> now = List.of(withoutPositions(state), String.valueOf(systemId));
-                if (!now.equals(reported)) {
-                    reported = now;
-                    listener.accept(state, systemId);
-                }
+                seen(dcs.read());
             } catch (ClientException e) {
-                LOG.log(
-                        failing ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
-                        "Could not read the DCS; retrying: {0}",
-                        Errors.text(e));
-                failing = true;
+                lost(e);
             } catch (RuntimeException e) {
-                LOG.log(System.Logger.Level.WARNING, "A cluster listener failed", e);
+                LOG.log(System.Logger.Level.WARNING, "Could not follow the cluster; retrying", e);
             }
+        }
+    }
+
+    private void seen(GroupView group) {
+        if (failing && outages != null) {
+            reported = null;
+            tell(outages::dcsBack);
+        }
+        failing = false;
+        ClusterState state = ClusterState.of(group);
+        SystemId systemId = group.view().systemId();
+        List<Object> now = List.of(withoutPositions(state), String.valueOf(systemId));
+        if (!now.equals(reported)) {
+            reported = now;
+            tell(() -> listener.accept(state, systemId));
+        }
+    }
+
+    private void lost(ClientException cause) {
+        if (closed) {
+            return;
+        }
+        LOG.log(
+                failing ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+                "Could not read the DCS; retrying: {0}",
+                Errors.text(cause));
+        ClusterListener told = outages;
+        if (!failing && told != null) {
+            tell(() -> told.dcsLost(cause));
+        }
+        failing = true;
+    }
+
+    /// A listener may use the client, whose exceptions are then no failure of this watch.
+    private static void tell(Runnable call) {
+        try {
+            call.run();
+        } catch (RuntimeException e) {
+            LOG.log(System.Logger.Level.WARNING, "A cluster listener failed", e);
         }
     }
 

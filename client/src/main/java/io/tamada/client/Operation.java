@@ -1,5 +1,9 @@
 package io.tamada.client;
 
+import io.tamada.client.internal.CallLimit;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.Results;
+import io.tamada.ha.model.internal.Errors;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -8,25 +12,41 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 ///
 /// [#start()] and [#run()] throw [ClientException.InvalidRequest] if the request turns out to be
-/// invalid after all.
+/// invalid after all. The client's timeout begins anew with each of them.
 ///
 /// @param <P> what there is to show before the operation is confirmed
 public final class Operation<P> {
+    private final CallLimit limit;
     private final P plan;
     private final Supplier<OperationResult> request;
-    private final UnaryOperator<OperationResult> wait;
+    private UnaryOperator<OperationResult> wait = UnaryOperator.identity();
+    private boolean repeatable;
+    private boolean alreadyDone;
     private @Nullable OperationResult started;
 
-    /// Creates an operation whose request does all that can be waited for.
-    Operation(P plan, Supplier<OperationResult> request) {
-        this(plan, request, UnaryOperator.identity());
-    }
-
-    /// @param wait is given the result of the request
-    Operation(P plan, Supplier<OperationResult> request, UnaryOperator<OperationResult> wait) {
+    Operation(ClusterAccess access, P plan, Supplier<OperationResult> request) {
+        this.limit = access.dcs().limit();
         this.plan = plan;
         this.request = request;
-        this.wait = wait;
+    }
+
+    /// Creates an operation whose goal already holds.
+    static <P> Operation<P> already(ClusterAccess access, P plan, String message) {
+        Operation<P> nothing = new Operation<>(access, plan, () -> Results.already(message));
+        nothing.alreadyDone = true;
+        return nothing;
+    }
+
+    /// @param end is given the result of the request, and waits for what goes on after it
+    Operation<P> then(UnaryOperator<OperationResult> end) {
+        wait = end;
+        return this;
+    }
+
+    /// @param harmless whether a second call would continue the first one, or do nothing
+    Operation<P> repeatable(boolean harmless) {
+        repeatable = harmless;
+        return this;
     }
 
     /// Returns what the operation would do, or the state that it was validated against.
@@ -34,17 +54,45 @@ public final class Operation<P> {
         return plan;
     }
 
+    /// Returns whether the validation has found that the goal already holds, so that there is
+    /// nothing to confirm. [#start()] then sends nothing, and returns [Reason#ALREADY_DONE].
+    public boolean isAlreadyDone() {
+        return alreadyDone;
+    }
+
     /// Makes the request. Most operations have ended when it returns; [Operations] names those that
     /// go on. A second call returns the same result.
     public OperationResult start() {
-        if (started == null) {
-            started = request.get();
-        }
-        return started;
+        limit.restart();
+        return requested();
     }
 
     /// Makes the request unless that has been done, and waits until the operation has ended.
     public OperationResult run() {
-        return wait.apply(start());
+        limit.restart();
+        return completed();
+    }
+
+    /// Like [#start()], within the time of the call that has prepared the operation.
+    OperationResult requested() {
+        if (started == null) {
+            started = judged(request.get());
+        }
+        return started;
+    }
+
+    /// Like [#run()], within the time of the call that has prepared the operation.
+    OperationResult completed() {
+        OperationResult sent = requested();
+        try {
+            return judged(wait.apply(sent));
+        } catch (ClientException.Unavailable e) {
+            return judged(Results.unknown(Reason.DCS_UNAVAILABLE, sent.changed(), Errors.text(e)));
+        }
+    }
+
+    private OperationResult judged(OperationResult result) {
+        OperationResult own = limit.judge(result);
+        return repeatable ? Results.repeatable(own) : own;
     }
 }

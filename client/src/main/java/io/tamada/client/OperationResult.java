@@ -3,8 +3,13 @@ package io.tamada.client;
 /// The result of a cluster operation.
 ///
 /// @param outcome how the operation ended
-/// @param message a description of the result, or the reason for a refusal
-public record OperationResult(Outcome outcome, String message) {
+/// @param reason why, for a program
+/// @param changed whether the cluster was changed, which it can be without success
+/// @param isRetriable whether the same call is safe to repeat, and may then succeed without a
+///   repair
+/// @param message a description for people, whose wording may change
+public record OperationResult(
+        Outcome outcome, Reason reason, Changed changed, boolean isRetriable, String message) {
 
     /// Returns whether the operation was completed or accepted.
     public boolean isSuccess() {

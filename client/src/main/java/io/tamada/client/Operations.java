@@ -6,6 +6,7 @@ import io.tamada.client.internal.ConfigWait;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.LeaderChange;
 import io.tamada.client.internal.MemberOperations;
+import io.tamada.client.internal.MemberRemoval;
 import io.tamada.client.internal.PauseSwitch;
 import io.tamada.client.internal.Reinitialization;
 import io.tamada.client.internal.RestartOrder;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /// Prepares operations, for a program that shows what will happen and asks before it does.
@@ -41,41 +43,56 @@ import java.util.function.UnaryOperator;
 /// invalid in the current state. The methods of [ClusterClient] with the same names describe the
 /// effects.
 public final class Operations {
-    private final ClusterAccess access;
+    private final Supplier<ClusterAccess> calls;
 
-    Operations(ClusterAccess access) {
-        this.access = access;
+    /// @param calls gives the context of a call, with its timeout
+    Operations(Supplier<ClusterAccess> calls) {
+        this.calls = calls;
     }
 
     /// Prepares a switchover from the leader of this snapshot. It is refused if the leader has
     /// changed since. [Operation#start()] does not wait if the request has to go through the DCS.
     public Operation<ClusterSnapshot> switchover(ClusterSnapshot seen, SwitchoverRequest request) {
+        ClusterAccess access = calls.get();
         LeaderChange change = new LeaderChange(access, seen.fromDcs());
+        if (change.hasLeader(request)) {
+            return Operation.already(access, seen, change.leadsAlready());
+        }
         change.validate(request);
-        return new Operation<>(
-                seen,
-                () -> change.request(request),
-                sent -> request.at() == null ? change.await(sent, change.named(request)) : sent);
+        return new Operation<>(access, seen, () -> change.request(request))
+                .then(sent ->
+                        request.at() == null ? change.await(sent, change.named(request)) : sent)
+                .repeatable(request.at() != null || change.named(request) != null);
     }
 
     /// Prepares a failover to a member of this snapshot. [Operation#start()] does not wait if the
     /// request has to go through the DCS.
     public Operation<ClusterSnapshot> failover(ClusterSnapshot seen, String candidate) {
+        ClusterAccess access = calls.get();
         LeaderChange change = new LeaderChange(access, seen.fromDcs());
+        if (change.hasLeader(SwitchoverRequest.to(candidate))) {
+            return Operation.already(access, seen, change.leadsAlready());
+        }
         change.requireCandidate("failover", candidate);
-        return new Operation<>(
-                seen, () -> change.failover(candidate), sent -> change.await(sent, candidate));
+        return new Operation<>(access, seen, () -> change.failover(candidate))
+                .then(sent -> change.await(sent, candidate))
+                .repeatable(true);
     }
 
     /// Prepares the cancellation of a scheduled switchover.
     public Operation<ClusterSnapshot> cancelSwitchover() {
+        ClusterAccess access = calls.get();
         GroupView view = access.dcs().read();
-        return new Operation<>(new ClusterSnapshot(view), new LeaderChange(access, view)::cancel);
+        ClusterSnapshot seen = new ClusterSnapshot(view);
+        LeaderChange change = new LeaderChange(access, view);
+        return change.hasScheduled()
+                ? new Operation<>(access, seen, change::cancel).repeatable(true)
+                : Operation.already(access, seen, "No pending scheduled switchover");
     }
 
     /// Prepares a pause. [Operation#start()] does not wait until the members have applied it.
     public Operation<ClusterSnapshot> pause() {
-        return pause(new PauseSwitch(access, true), () -> {});
+        return setPause(true, () -> {});
     }
 
     /// Prepares the end of a pause. [Operation#start()] does not wait until the members have
@@ -84,40 +101,52 @@ public final class Operations {
     /// @param splitBrainRisk runs after a warning that a primary may be running without its agent,
     ///   and cancels the operation by throwing
     public Operation<ClusterSnapshot> resume(Runnable splitBrainRisk) {
-        return pause(new PauseSwitch(access, false), splitBrainRisk);
+        return setPause(false, splitBrainRisk);
     }
 
-    private Operation<ClusterSnapshot> pause(PauseSwitch change, Runnable splitBrainRisk) {
+    private Operation<ClusterSnapshot> setPause(boolean on, Runnable splitBrainRisk) {
+        ClusterAccess access = calls.get();
+        PauseSwitch change = new PauseSwitch(access, on);
         GroupView view = access.dcs().read();
-        change.validate(view);
-        return new Operation<>(
-                new ClusterSnapshot(view),
-                () -> change.request(view, splitBrainRisk),
-                requested -> requested.isSuccess() ? change.await(view) : requested);
+        ClusterSnapshot seen = new ClusterSnapshot(view);
+        Operation<ClusterSnapshot> operation =
+                view.settings().paused() == on
+                        ? Operation.already(
+                                access,
+                                seen,
+                                on ? "Cluster is already paused" : "Cluster is not paused")
+                        : new Operation<>(access, seen, () -> change.request(view, splitBrainRisk));
+        return operation
+                .then(sent -> sent.isSuccess() ? change.await(view, sent) : sent)
+                .repeatable(true);
     }
 
     /// Prepares a change of the dynamic configuration. It is stored whatever the check has found,
-    /// unless it is empty or the configuration was modified concurrently. The request is invalid if
-    /// a member that is to try it does not accept this client's credentials.
+    /// unless it is empty or one of its settings was modified concurrently. The request is invalid
+    /// if a member that is to try it does not accept this client's credentials.
     public Operation<ConfigCheck> editConfig(
             UnaryOperator<ConfigDocument> change, ConfigTrial trial) {
-        ConfigEdit edit = new ConfigEdit(access.dcs());
+        ClusterAccess access = calls.get();
+        ConfigEdit edit = new ConfigEdit(access);
         Versioned<ConfigDocument> stored = edit.read();
-        ConfigDocument after = change.apply(stored.value());
-        ConfigReview review = new ConfigReview(access, new ConfigChange(stored.value(), after));
+        ConfigChange wanted = ConfigChange.of(stored.value(), change);
+        ConfigReview review = new ConfigReview(access, wanted);
         ConfigCheck check =
                 switch (trial) {
                     case NONE -> review.here();
                     case IF_NEEDED -> review.whereNeeded();
                     case ALWAYS -> review.admittedEverywhere();
                 };
-        return new Operation<>(check, () -> edit.write(stored, after));
+        return new Operation<>(access, check, () -> edit.write(stored, wanted.after()));
     }
 
     /// Prepares a reload of a member's configuration file.
     public Operation<MemberStatus> reload(MemberStatus member) {
+        ClusterAccess access = calls.get();
         Duration loopWait = access.dcs().read().settings().timings().loopWait();
-        return new Operation<>(member, () -> new MemberOperations(access).reload(member, loopWait));
+        return new Operation<>(
+                        access, member, () -> new MemberOperations(access).reload(member, loopWait))
+                .repeatable(true);
     }
 
     /// Prepares restarts in place. Immediate ones stop at the first member that fails to start. The
@@ -127,6 +156,7 @@ public final class Operations {
     /// configuration yet.
     public Operation<List<MemberStatus>> restart(
             List<ClusterSnapshot> seen, Predicate<MemberStatus> chosen, RestartRequest restart) {
+        ClusterAccess access = calls.get();
         MemberOperations members = new MemberOperations(access);
         MemberOperations.RestartCall call = members.request(restart.options, restart.startTimeout);
         List<GroupView> groups = seen.stream().map(ClusterSnapshot::fromDcs).toList();
@@ -137,7 +167,10 @@ public final class Operations {
                             .filter(chosen)
                             .toList();
             return new Operation<>(
-                    all, () -> members.schedule(all, call, restart.replacesScheduled));
+                            access,
+                            all,
+                            () -> members.schedule(all, call, restart.replacesScheduled))
+                    .repeatable(true);
         }
         boolean pendingOnly = restart.options.pendingOnly();
         ConfigWait wait =
@@ -146,85 +179,107 @@ public final class Operations {
         List<RestartOrder> order =
                 wait.members().stream().flatMap(group -> RestartOrder.of(group).stream()).toList();
         return new Operation<>(
-                order.stream().map(RestartOrder::member).toList(),
-                () -> members.restartInOrder(order, call),
-                result ->
+                        access,
+                        order.stream().map(RestartOrder::member).toList(),
+                        () -> members.restartInOrder(order, call))
+                .then(result ->
                         pendingOnly && result.isSuccess()
                                 ? Results.worse(wait.result(), result)
-                                : result);
+                                : result)
+                .repeatable(pendingOnly);
     }
 
     /// Prepares the cancellation of a member's scheduled restart.
     public Operation<MemberStatus> cancelRestart(MemberStatus member) {
-        return new Operation<>(member, () -> new MemberOperations(access).cancelRestart(member));
+        ClusterAccess access = calls.get();
+        return new Operation<>(
+                        access, member, () -> new MemberOperations(access).cancelRestart(member))
+                .repeatable(true);
     }
 
     /// Prepares a rolling restart, once the members have applied the configuration. It is invalid
     /// if it remains unknown whether a member needs a restart.
     public Operation<List<RestartStep>> rollingRestart(RollingRestartOptions options) {
+        ClusterAccess access = calls.get();
         RollingRestart restart = new RollingRestart(access, options);
         List<RestartStep> steps = restart.plan();
-        return new Operation<>(steps, () -> restart.run(steps));
+        return new Operation<>(access, steps, () -> restart.run(steps)).repeatable(!options.all());
     }
 
     /// Prepares new clones of standbys. [Operation#start()] does not wait for the clones. The
     /// progress listener gets each member's result, and the operation has the worst.
     public Operation<List<MemberStatus>> reinitialize(
             List<MemberStatus> standbys, ReinitRequest request) {
+        ClusterAccess access = calls.get();
         List<MemberStatus> chosen = List.copyOf(standbys);
         Reinitialization reinitialization = new Reinitialization(access);
         List<MemberStatus> begun = new ArrayList<>();
         return new Operation<>(
-                chosen,
-                () -> {
-                    OperationResult worst = new OperationResult(Outcome.DONE, "");
-                    for (MemberStatus member : chosen) {
-                        OperationResult one =
-                                reinitialization.begin(
-                                        member,
-                                        request.force,
-                                        request.fromLeader,
-                                        request.cancelsTask);
-                        if (one.isSuccess()) {
-                            begun.add(member);
-                        }
-                        worst = Results.worse(worst, one);
-                    }
-                    return worst;
-                },
-                requested -> {
+                        access,
+                        chosen,
+                        () -> {
+                            OperationResult worst = Results.observed("");
+                            for (MemberStatus member : chosen) {
+                                OperationResult one =
+                                        reinitialization.begin(
+                                                member,
+                                                request.force,
+                                                request.fromLeader,
+                                                request.cancelsTask);
+                                if (one.isSuccess()) {
+                                    begun.add(member);
+                                }
+                                worst = Results.worse(worst, one);
+                            }
+                            return worst;
+                        })
+                .then(requested -> {
                     OperationResult ended = reinitialization.await(begun);
-                    return requested.isSuccess() ? ended : Results.worse(ended, requested);
+                    return requested.isSuccess()
+                            ? Results.after(requested.changed(), ended)
+                            : Results.worse(ended, requested);
                 });
     }
 
     /// Prepares the conversion to a standby cluster. [Operation#start()] does not wait for the
     /// standby leader.
     public Operation<ClusterSnapshot> demoteCluster(StandbySource source) {
+        ClusterAccess access = calls.get();
         return changeRole(new ClusterRoleChange(access, ClusterRoleChange.section(source, access)));
     }
 
     /// Prepares the promotion of a standby cluster. [Operation#start()] does not wait for the
     /// primary.
     public Operation<ClusterSnapshot> promoteCluster() {
+        ClusterAccess access = calls.get();
         return changeRole(new ClusterRoleChange(access, null));
     }
 
-    private Operation<ClusterSnapshot> changeRole(ClusterRoleChange change) {
+    private static Operation<ClusterSnapshot> changeRole(ClusterRoleChange change) {
+        ClusterAccess access = change.access();
         GroupView view = access.dcs().read();
+        ClusterSnapshot seen = new ClusterSnapshot(view);
         MemberStatus leader = change.validate(view);
-        return new Operation<>(
-                new ClusterSnapshot(view),
-                () -> change.request(leader),
-                requested -> requested.isSuccess() ? change.await(leader.name()) : requested);
+        Operation<ClusterSnapshot> operation =
+                change.hasTargetRole(leader)
+                        ? Operation.already(access, seen, ClusterRoleChange.IN_THAT_STATE)
+                        : new Operation<>(access, seen, () -> change.request(leader));
+        return operation
+                .then(sent -> sent.isSuccess() ? change.await(leader.name(), sent) : sent)
+                .repeatable(true);
     }
 
     /// Has every member check itself for a major upgrade. The operation is invalid if the plan is
     /// not possible, or if the cluster changes meanwhile.
     public Operation<UpgradeCheck> upgrade(UpgradeOptions options) {
+        ClusterAccess access = calls.get();
         MajorUpgrade upgrade = new MajorUpgrade(access);
         UpgradePlan plan = upgrade.check(options);
-        return new Operation<>(new UpgradeCheck(plan, upgrade.hasSchemaErrors()), upgrade::start);
+        UpgradeCheck check = new UpgradeCheck(plan, upgrade.hasSchemaErrors());
+        return plan.oldVersion() != 0 && plan.oldVersion() == plan.newVersion()
+                ? Operation.already(
+                        access, check, "The cluster already runs version " + plan.newVersion())
+                : new Operation<>(access, check, upgrade::start).repeatable(true);
     }
 
     /// Prepares the rollback of a major upgrade. The plan names the member whose old data replaces
@@ -233,9 +288,11 @@ public final class Operations {
     ///
     /// @param assumeStopped whether the servers of absent members are known to be stopped
     public Operation<Optional<String>> rollBackUpgrade(boolean assumeStopped) {
+        ClusterAccess access = calls.get();
         MajorUpgrade upgrade = new MajorUpgrade(access, assumeStopped);
         Optional<String> successor = upgrade.checkRollback();
-        return new Operation<>(successor, () -> upgrade.rollBack(successor.isPresent()));
+        return new Operation<>(access, successor, () -> upgrade.rollBack(successor.isPresent()))
+                .repeatable(true);
     }
 
     /// Prepares the end of a major upgrade. If that gives up a rollback, the plan names the member
@@ -244,35 +301,62 @@ public final class Operations {
     ///
     /// @param assumeStopped whether the servers of absent members are known to be stopped
     public Operation<Optional<String>> finishUpgrade(boolean assumeStopped) {
+        ClusterAccess access = calls.get();
         MajorUpgrade upgrade = new MajorUpgrade(access, assumeStopped);
-        return new Operation<>(upgrade.checkFinish(), upgrade::finish);
+        return new Operation<>(access, upgrade.checkFinish(), upgrade::finish).repeatable(true);
+    }
+
+    /// Prepares the removal of a member that has been stopped.
+    public Operation<ClusterSnapshot> removeMember(String member) {
+        ClusterAccess access = calls.get();
+        MemberRemoval removal = new MemberRemoval(access, member);
+        GroupView view = access.dcs().read();
+        ClusterSnapshot seen = new ClusterSnapshot(view);
+        String gone = removal.validate(view);
+        return gone != null
+                ? Operation.already(access, seen, gone)
+                : new Operation<>(access, seen, () -> removal.run(view.settings()))
+                        .repeatable(true);
     }
 
     /// Prepares the removal of a failed voter from an embedded DCS. The plan has all voters.
     ///
     /// @param address as [ClusterClient#storeServers()] lists it
     public Operation<List<StoreServers.Server>> removeStoreServer(String address) {
+        ClusterAccess access = calls.get();
         StoreServerRemoval removal = new StoreServerRemoval(access, address);
-        return new Operation<>(removal.validate(), removal::run);
+        List<StoreServers.Server> servers = access.dcs().storeServers();
+        List<String> addresses = servers.stream().map(StoreServers.Server::address).toList();
+        return addresses.contains(address)
+                ? new Operation<>(access, servers, removal::run).repeatable(true)
+                : Operation.already(
+                        access,
+                        servers,
+                        "%s is not a DCS server; the servers are %s"
+                                .formatted(address, String.join(", ", addresses)));
     }
 
     /// Prepares the deletion of all keys of the cluster, or of one Citus group, from the DCS. The
     /// PostgreSQL data is not changed, and running members create their keys again.
     public Operation<ClusterSnapshot> removeCluster() {
-        return new Operation<>(
-                new ClusterSnapshot(access.dcs().read()),
-                () ->
-                        switch (access.dcs().deleteAll()) {
-                            case WriteResult.Applied _ -> new OperationResult(Outcome.DONE, "");
-                            case WriteResult.Refused(String reason) ->
-                                    new OperationResult(
-                                            Outcome.REFUSED,
-                                            "The DCS rejected the request: " + reason);
-                            case WriteResult.Unknown(String problem) ->
-                                    new OperationResult(
-                                            Outcome.UNKNOWN,
-                                            "The DCS did not confirm the removal (%s); check with 'tamadactl list'"
-                                                    .formatted(problem));
-                        });
+        ClusterAccess access = calls.get();
+        GroupView view = access.dcs().read();
+        return new Operation<>(access, new ClusterSnapshot(view), () -> deleteAll(access, view))
+                .repeatable(true);
+    }
+
+    private static OperationResult deleteAll(ClusterAccess access, GroupView before) {
+        return switch (access.dcs().deleteAll()) {
+            case WriteResult.Applied _ ->
+                    before.exists() || before.view().config() != null
+                            ? Results.done("")
+                            : Results.already("");
+            case WriteResult.Refused(String reason) ->
+                    Results.refused(Reason.DCS_REJECTED, "The DCS rejected the request: " + reason);
+            case WriteResult.Unknown(String problem) ->
+                    Results.unconfirmed(
+                            "The DCS did not confirm the removal (%s); check with 'tamadactl list'"
+                                    .formatted(problem));
+        };
     }
 }

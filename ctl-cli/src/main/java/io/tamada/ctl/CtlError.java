@@ -1,6 +1,7 @@
 package io.tamada.ctl;
 
 import io.tamada.client.ClientException;
+import io.tamada.client.OperationResult;
 
 /// Ends a command with exit code 1 and a one-line message that says what failed and what to do.
 public final class CtlError extends ClientException {
@@ -8,6 +9,22 @@ public final class CtlError extends ClientException {
 
     public CtlError(String message) {
         super(message);
+    }
+
+    /// Ends a command with the message of an operation that has not succeeded.
+    public static final class Failed extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final transient OperationResult result;
+
+        public Failed(OperationResult result) {
+            super(result.message());
+            this.result = result;
+        }
+
+        public OperationResult result() {
+            return result;
+        }
     }
 
     /// The input ended at a prompt.

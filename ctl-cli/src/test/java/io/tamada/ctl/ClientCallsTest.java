@@ -3,6 +3,7 @@ package io.tamada.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.client.Changed;
 import io.tamada.client.ClientException;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
@@ -11,6 +12,7 @@ import io.tamada.client.ConfigTrial;
 import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.ReinitRequest;
 import io.tamada.client.RestartOptions;
 import io.tamada.client.RestartRequest;
@@ -194,7 +196,12 @@ class ClientCallsTest {
 
         assertThat(client.switchover(request.withMaxGap(Duration.ZERO)))
                 .isEqualTo(
-                        new OperationResult(Outcome.REFUSED, "maxGap must be at least 1 second"));
+                        new OperationResult(
+                                Outcome.REFUSED,
+                                Reason.INVALID_REQUEST,
+                                Changed.NO,
+                                false,
+                                "maxGap must be at least 1 second"));
         assertThatThrownBy(() ->
                         client.prepare()
                                 .switchover(client.snapshot(), request.withMaxGap(Duration.ZERO)))

@@ -2,9 +2,11 @@ package io.tamada.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.client.Changed;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.StandbySource;
 import io.tamada.ctl.command.StoreServersCommand;
 import io.tamada.ctl.output.OutputFormat;
@@ -61,7 +63,7 @@ class ClusterCommandsTest {
                         Success: cluster management is paused
                         """);
         assertThat(bench.members.requests()).containsExactly("PATCH /config {\"pause\": true}");
-        assertThat(bench.run("pause").err()).isEqualTo("Error: Cluster is already paused\n");
+        assertThat(bench.run("pause").out()).isEqualTo("Cluster is already paused\n");
     }
 
     @Test
@@ -150,7 +152,7 @@ class ClusterCommandsTest {
 
     @Test
     void resumeDeletesTheKey() {
-        assertThat(bench.run("resume").err()).isEqualTo("Error: Cluster is not paused\n");
+        assertThat(bench.run("resume").out()).isEqualTo("Cluster is not paused\n");
         bench.key("config", "{\"pause\":true}");
         bench.members.answer("PATCH /config", 200, "{}");
         assertThat(bench.run("resume").out()).isEqualTo("Success: cluster management is resumed\n");
@@ -289,7 +291,7 @@ class ClusterCommandsTest {
         Bench.Ran ran = bench.run("edit-config", "y");
         assertThat(ran.err())
                 .contains("Error: Config modification aborted due to concurrent changes (");
-        assertThat(ran.code()).isEqualTo(1);
+        assertThat(ran.code()).isEqualTo(3);
         assertThat(bench.valueOf("config")).isEqualTo("{\"ttl\":99}");
     }
 
@@ -482,7 +484,13 @@ class ClusterCommandsTest {
                     "PATCH /config",
                     () -> bench.key("members/pg0", member.formatted("standby_leader")));
             assertThat(client.demoteCluster(StandbySource.primary("dc1", 5432).withSlot("dc2")))
-                    .isEqualTo(new OperationResult(Outcome.DONE, "Cluster batman is demoted"));
+                    .isEqualTo(
+                            new OperationResult(
+                                    Outcome.DONE,
+                                    Reason.OK,
+                                    Changed.YES,
+                                    false,
+                                    "Cluster batman is demoted"));
 
             bench.members.effect(
                     "PATCH /config", () -> bench.key("members/pg0", member.formatted("primary")));

@@ -96,10 +96,42 @@ class ExitCodeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"15.18, 0", "15.19, 3"})
-    void aMemberThatHasTheVersionNeedsNoRestart(String version, int code) {
-        bench.reporting();
-        assertThat(bench.run("restart batman pg1 --force --pg-version " + version).code())
+    @CsvSource({
+        "restart conditions are not satisfied, 0",
+        "restart failed, 3",
+        "restart status unknown after 9 seconds, 4"
+    })
+    void aMemberThatHasTheVersionNeedsNoRestart(String response, int code) {
+        bench.reporting().api("pg1").answer("POST /restart", 503, response);
+        assertThat(bench.run("restart batman pg1 --force --pg-version 15.18").code())
                 .isEqualTo(code);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "resume, Cluster is not paused",
+        "switchover --force --candidate pg0, Member pg0 is already the leader of cluster batman",
+        "failover --force --candidate pg0, Member pg0 is already the leader of cluster batman",
+        "promote-cluster --force, Cluster is already in the required state"
+    })
+    void theStateThatAlreadyHoldsIsASuccessExceptAsPatronictl(String command, String message) {
+        Bench.Ran own = bench.run(command);
+        Bench.Ran compatible = bench.asPatronictl().run(command);
+
+        assertThat(own.code()).isZero();
+        assertThat(own.out()).endsWith(message + "\n");
+        assertThat(compatible.code()).isEqualTo(1);
+        assertThat(compatible.err()).isEqualTo("Error: " + message + "\n");
+        assertThat(bench.members.commands()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"401, 3", "504, 4", "400, 1"})
+    void theReasonOfAnErrorDecidesItsCodeExceptAsPatronictl(int status, int code) {
+        bench.members.answer("PATCH /config", status, "no");
+        String command = "demote-cluster --force --host elsewhere";
+
+        assertThat(bench.run(command).code()).isEqualTo(code);
+        assertThat(bench.asPatronictl().run(command).code()).isEqualTo(1);
     }
 }

@@ -16,8 +16,8 @@ import java.util.Map;
 /// requests without one are for whoever the address names.
 public final class FakeMembers implements AutoCloseable {
 
-    /// Status and body.
-    record Answer(int status, String body) {}
+    /// @param code that of a Tamada member; empty for none
+    record Answer(int status, String code, String body) {}
 
     private final HttpServer server;
     private final Map<String, Answer> answers = new LinkedHashMap<>();
@@ -41,8 +41,12 @@ public final class FakeMembers implements AutoCloseable {
     }
 
     /// @param request as in `POST /restart`
-    synchronized FakeMembers answer(String request, int status, String body) {
-        answers.put(request, new Answer(status, body));
+    FakeMembers answer(String request, int status, String body) {
+        return answer(request, status, "", body);
+    }
+
+    synchronized FakeMembers answer(String request, int status, String code, String body) {
+        answers.put(request, new Answer(status, code, body));
         return this;
     }
 
@@ -72,10 +76,13 @@ public final class FakeMembers implements AutoCloseable {
             requests.add(
                     (request + " " + body).strip()
                             + (authorization == null ? "" : " as " + authorization));
-            answer = answers.getOrDefault(request, new Answer(503, "{}"));
+            answer = answers.getOrDefault(request, new Answer(503, "", "{}"));
             effect = effects.getOrDefault(request, () -> {});
         }
         effect.run();
+        if (!answer.code().isEmpty()) {
+            exchange.getResponseHeaders().add("Tamada-Error", answer.code());
+        }
         byte[] bytes = answer.body().getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(answer.status(), bytes.length == 0 ? -1 : bytes.length);
         exchange.getResponseBody().write(bytes);

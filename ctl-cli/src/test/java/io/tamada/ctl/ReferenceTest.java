@@ -57,13 +57,14 @@ class ReferenceTest {
 
             | Code | Meaning |
             |---|---|
-            | 0 | Success. For `reload`, a scheduled request, and `reinit` without `--wait`: the member has accepted it. |
-            | 1 | An error, or a confirmation that was declined or got no answer. |
+            | 0 | Success, also if the state that was asked for already held. For `reload`, a scheduled request, and `reinit` without `--wait`: the member has accepted it. |
+            | 1 | An error, such as a request that is invalid in the state of the cluster, or a confirmation that was declined or got no answer. |
             | 2 | Invalid usage. |
-            | 3 | A member or the DCS rejected the request, or it has not arrived. |
+            | 3 | A member or the DCS rejected the request, or it has not arrived. This includes a wrong password, and a concurrent change of the same setting. |
             | 4 | The result is unknown. |
 
-            Started as `patronictl`, it exits with 0 in most cases of codes 3 and 4, unless you give `--strict-exit`.
+            Started as `patronictl`, it exits with 0 in most cases of codes 3 and 4, unless you give `--strict-exit`. Like Patroni, it then exits with 1 if the
+            cluster is already paused or resumed, if the candidate already leads, and after any concurrent change of the configuration.
 
             ## Output
 

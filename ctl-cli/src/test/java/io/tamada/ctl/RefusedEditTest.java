@@ -135,7 +135,7 @@ class RefusedEditTest {
         }
         Bench.Ran ran = bench.run("edit-config -p work_mem=8MB", "y");
         assertThat(ran.err()).contains("pg0", "ctl.authentication");
-        assertThat(ran.code()).isEqualTo(1);
+        assertThat(ran.code()).isEqualTo(3);
         assertThat(bench.valueOf("config")).doesNotContain("8MB");
 
         assertThat(bench.run("edit-config -p work_mem=8MB --force").code()).isZero();

@@ -151,14 +151,12 @@ class SwitchoverCommandTest {
             textBlock =
                     """
                     switchover --force --leader pg1                    | Error: Member pg1 is not the leader of cluster batman
-                    switchover --force --candidate pg0                 | Error: Member pg0 is already the leader of cluster batman
                     switchover --force --candidate nobody              | Error: Member nobody does not exist in cluster batman or is tagged as nofailover
                     switchover --force --scheduled tomorrow            | Error: Unable to parse scheduled timestamp (tomorrow). It should be in an unambiguous format (e.g. ISO 8601)
                     switchover nobody --force                          | Error: This cluster has no leader
                     switchover --force --max-gap soon                  | Error: Invalid duration 'soon'; use for example 90s, 30min, 1h or 2d
                     switchover --force --max-gap 0                     | Error: --max-gap must be at least 1 second
                     failover --force                                   | Error: Failover could be performed only to a specific candidate
-                    failover --force --candidate pg0                   | Error: Member pg0 is already the leader of cluster batman
                     failover nobody --force                            | Error: No candidates found to failover to
                     """)
     void badInputIsOneLineAndExitsWith1(String arguments, String error) {

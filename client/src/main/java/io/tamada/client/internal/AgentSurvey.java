@@ -175,7 +175,7 @@ public final class AgentSurvey {
     /// Returns an empty document if there is no valid response.
     private static ConfigDocument document(RestReply reply) {
         try {
-            return reply instanceof RestReply.Answered(_, String body)
+            return reply instanceof RestReply.Answered(_, String body, _)
                     ? ConfigDocument.of(Json.parseObject(body))
                     : ConfigDocument.EMPTY;
         } catch (JsonException _) {

@@ -2,17 +2,21 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.ProgressListener;
+import io.tamada.client.Reason;
 import io.tamada.client.Sleeper;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The context of an operation: the DCS, the REST API of the members, the clock and the progress
 /// listener.
@@ -26,8 +30,31 @@ public record ClusterAccess(
     /// As long as the members wait for each other in an election.
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Duration PATCH_TIMEOUT = Duration.ofSeconds(30);
+    private static final int PATCHES_MAX = 10;
+
     public ClusterAccess {
         api = api.within(dcs);
+    }
+
+    /// Returns the context of one call, whose time begins now.
+    ///
+    /// @param timeout null for none
+    public ClusterAccess limited(@Nullable Duration timeout) {
+        CallLimit limit = new CallLimit(time, timeout);
+        return new ClusterAccess(
+                new ClusterDcs(dcs, limit), limit.on(api), time, limit.on(sleeper), progress);
+    }
+
+    /// Patches the dynamic configuration through a member. Patroni and earlier releases give up
+    /// after any concurrent change, so the request is repeated then.
+    RestReply patchConfig(MemberStatus member, Map<String, ? extends @Nullable Object> patch) {
+        for (int attempt = 1; ; attempt++) {
+            RestReply reply = api.call(member, "PATCH", "config", patch, PATCH_TIMEOUT);
+            if (attempt == PATCHES_MAX || Refusal.code(reply) != ErrorCode.CONFLICT) {
+                return reply;
+            }
+        }
     }
 
     /// @throws InvalidRequest when there is no such member
@@ -43,6 +70,7 @@ public record ClusterAccess(
                 .findFirst()
                 .orElseThrow(() ->
                         new InvalidRequest(
+                                Reason.NO_SUCH_MEMBER,
                                 "%s is not a member of cluster %s; its members are %s"
                                         .formatted(name, dcs.name(), names(all))));
     }

@@ -2,9 +2,11 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
 import io.tamada.client.InputNames;
+import io.tamada.client.Reason;
 import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
@@ -15,6 +17,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.internal.Errors;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +57,10 @@ public final class ClusterDcs implements AutoCloseable {
     private final ClientSettings settings;
     private final DcsProviders providers;
     private final TimeSource time;
-    private final Map<Integer, DistributedConfigStore> stores = new LinkedHashMap<>();
-    private final Map<Integer, ClusterView> lastRead = new ConcurrentHashMap<>();
-    private boolean closed;
+    private final Map<Integer, DistributedConfigStore> stores;
+    private final Map<Integer, ClusterView> lastRead;
+    private final AtomicBoolean closed;
+    private final CallLimit limit;
 
     public ClusterDcs(
             String name,
@@ -68,6 +73,27 @@ public final class ClusterDcs implements AutoCloseable {
         this.settings = settings;
         this.providers = providers;
         this.time = time;
+        stores = new LinkedHashMap<>();
+        lastRead = new ConcurrentHashMap<>();
+        closed = new AtomicBoolean();
+        limit = new CallLimit(time, null);
+    }
+
+    /// Creates a view for one call, which shares the connections.
+    ClusterDcs(ClusterDcs shared, CallLimit limit) {
+        name = shared.name;
+        group = shared.group;
+        settings = shared.settings;
+        providers = shared.providers;
+        time = shared.time;
+        stores = shared.stores;
+        lastRead = shared.lastRead;
+        closed = shared.closed;
+        this.limit = limit;
+    }
+
+    public CallLimit limit() {
+        return limit;
     }
 
     public String name() {
@@ -139,6 +165,11 @@ public final class ClusterDcs implements AutoCloseable {
 
     /// @param number null without Citus
     GroupView read(@Nullable Integer number) {
+        if (limit.hasPassed()) {
+            throw new ClientException.Unavailable(
+                    "Could not read the DCS: " + CallLimit.PASSED,
+                    new IOException(CallLimit.PASSED));
+        }
         try {
             long begun = time.nanos();
             DistributedConfigStore store = store(number);
@@ -193,18 +224,30 @@ public final class ClusterDcs implements AutoCloseable {
 
     /// Writes an entry of the addressed group.
     public WriteResult write(DcsEntry entry, Precondition when) {
-        try {
-            return store(addressed()).write(entry, when, deadline());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new WriteResult.Unknown("interrupted");
-        }
+        return change(by -> store(addressed()).write(entry, when, by));
+    }
+
+    WriteResult deleteMember(MemberName member) {
+        return change(by ->
+                store(addressed()).delete(DcsKey.member(member), Precondition.whatever(), by));
     }
 
     /// Deletes every key of the addressed group.
     public WriteResult deleteAll() {
+        return change(by -> store(addressed()).deleteCluster(by));
+    }
+
+    private interface Write {
+        WriteResult send(Deadline by) throws InterruptedException;
+    }
+
+    private WriteResult change(Write write) {
+        if (limit.hasPassed()) {
+            throw new ClientException.InvalidRequest(
+                    Reason.TIMED_OUT, "Nothing was written to the DCS: " + CallLimit.PASSED);
+        }
         try {
-            return store(addressed()).deleteCluster(deadline());
+            return write.send(deadline());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new WriteResult.Unknown("interrupted");
@@ -231,7 +274,27 @@ public final class ClusterDcs implements AutoCloseable {
     /// Returns the servers of an embedded DCS; null for another DCS.
     public StoreServers.@Nullable Listing voters() {
         try {
-            return store(addressed()).servers().isPresent() ? servers().list(deadline()) : null;
+            return isEmbedded() ? servers().list(deadline()) : null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClientException.Interrupted(e);
+        }
+    }
+
+    /// Returns whether the DCS is embedded in the members.
+    boolean isEmbedded() {
+        return store(addressed()).servers().isPresent();
+    }
+
+    /// Returns [StoreServers#owners] of an embedded DCS.
+    Map<String, String> serverOwners() {
+        try {
+            return servers()
+                    .owners(deadline())
+                    .orElseThrow(() ->
+                            new ClientException.Unavailable(
+                                    "Could not read the DCS: it did not name the members of its servers",
+                                    new IOException("no response")));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClientException.Interrupted(e);
@@ -240,12 +303,7 @@ public final class ClusterDcs implements AutoCloseable {
 
     /// Removes a server of an embedded DCS.
     public WriteResult removeStoreServer(String address) {
-        try {
-            return servers().remove(address, deadline());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new WriteResult.Unknown("interrupted");
-        }
+        return change(by -> servers().remove(address, by));
     }
 
     private StoreServers servers() {
@@ -261,19 +319,24 @@ public final class ClusterDcs implements AutoCloseable {
     private Deadline deadlineAfterOpening(long openingNanos) {
         Deadline usual = deadline();
         Duration loading = Duration.ofNanos(Math.min(10 * openingNanos, LOADING_MAX.toNanos()));
-        return loading.compareTo(usual.remaining()) > 0 ? Deadline.after(time, loading) : usual;
+        return loading.compareTo(usual.remaining()) > 0
+                ? Deadline.after(time, limit.cap(loading))
+                : usual;
     }
 
     private Deadline deadline() {
         Duration timeout = settings.timings().retryTimeout();
-        return Deadline.after(time, timeout.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : timeout);
+        return Deadline.after(
+                time, limit.cap(timeout.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : timeout));
     }
 
-    private synchronized DistributedConfigStore store(@Nullable Integer number) {
-        if (closed) {
-            throw new ClientException("The client is closed");
+    private DistributedConfigStore store(@Nullable Integer number) {
+        synchronized (stores) {
+            if (closed.get()) {
+                throw new ClientException("The client is closed");
+            }
+            return stores.computeIfAbsent(number == null ? -1 : number, _ -> open(number));
         }
-        return stores.computeIfAbsent(number == null ? -1 : number, _ -> open(number));
     }
 
     private DistributedConfigStore open(@Nullable Integer number) {
@@ -297,9 +360,11 @@ public final class ClusterDcs implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
-        closed = true;
-        stores.values().forEach(DistributedConfigStore::close);
-        stores.clear();
+    public void close() {
+        synchronized (stores) {
+            closed.set(true);
+            stores.values().forEach(DistributedConfigStore::close);
+            stores.clear();
+        }
     }
 }

@@ -1,11 +1,13 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.Changed;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
-import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.StandbySource;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
@@ -13,6 +15,7 @@ import io.tamada.ha.model.StandbyCluster;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// @param standby the new `standby_cluster` section; null to delete it, which promotes the cluster
 public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Object> standby) {
 
+    public static final String IN_THAT_STATE = "Cluster is already in the required state";
+
     private static final Duration POLL = Duration.ofSeconds(1);
-    private static final Duration PATCH_TIMEOUT = Duration.ofSeconds(30);
 
     /// 15 minutes: longer than a restart with crash recovery takes on most hosts. The role change
     /// continues after this timeout.
@@ -37,6 +41,7 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
     public static Map<String, Object> section(StandbySource source, ClusterAccess access) {
         if (source.host() == null && source.port() == null && source.restoreCommand() == null) {
             throw new InvalidRequest(
+                    Reason.INVALID_REQUEST,
                     "At least "
                             + access.dcs().inputNames().standbySource()
                             + " should be specified");
@@ -57,53 +62,68 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
 
     /// Returns the current leader.
     ///
-    /// @throws InvalidRequest if there is no leader, it already has the requested role, or it is to
-    ///   be demoted and is not running
+    /// @throws InvalidRequest if there is no leader, it has the requested role but not for the same
+    ///   purpose, or it is to be demoted and is not running
     public MemberStatus validate(GroupView view) {
         MemberStatus leader = view.leader();
         if (leader == null) {
-            throw new InvalidRequest("Cluster has no leader, %s is not possible".formatted(noun()));
+            throw new InvalidRequest(
+                    Reason.NO_LEADER,
+                    "Cluster has no leader, %s is not possible".formatted(noun()));
         }
         if (hasTargetRole(leader)) {
-            throw new InvalidRequest("Cluster is already in the required state");
+            if (view.settings().isStandbyCluster() != isDemotion()) {
+                // The opposite change has been requested, and is in progress.
+                throw new InvalidRequest(Reason.BUSY, IN_THAT_STATE);
+            }
+            if (!hasSameSource(view)) {
+                throw new InvalidRequest(Reason.INVALID_STATE, IN_THAT_STATE);
+            }
+            return leader;
         }
         if (isDemotion() && !(leader.isPrimary() && leader.isRunning())) {
             // Only a running primary records the handover, without which its last WAL is discarded.
             throw new InvalidRequest(
+                    Reason.NOT_READY,
                     leader.name()
                             + " is not running as a primary, so its last WAL cannot be handed over; try again when it runs");
         }
         return leader;
     }
 
+    private boolean hasSameSource(GroupView view) {
+        ConfigDocument stored = view.settings().document().section("standby_cluster");
+        return standby == null || stored.patched(ConfigDocument.of(standby)).equals(stored);
+    }
+
     /// Changes the dynamic configuration through the REST API of the leader.
     public OperationResult request(MemberStatus leader) {
         RestReply reply =
-                access.api()
-                        .call(
-                                leader,
-                                "PATCH",
-                                "config",
-                                Collections.singletonMap("standby_cluster", standby),
-                                PATCH_TIMEOUT);
+                access.patchConfig(leader, Collections.singletonMap("standby_cluster", standby));
         if (reply.statusOrZero() == 200) {
-            return new OperationResult(Outcome.ACCEPTED, "");
+            return Results.accepted("");
         }
-        return new OperationResult(
-                reply instanceof RestReply.NoResponse ? Outcome.UNKNOWN : Outcome.REFUSED,
+        return Refusal.of(
+                reply,
                 "Failed to %s cluster %s: %s"
                         .formatted(verb(), access.dcs().name(), reply.details()));
     }
 
     /// Waits until the leader runs in its new role and the previous leader is running. A demotion
     /// fails if its shutdown checkpoint was not archived, or has not reached the other site.
-    public OperationResult await(MemberName previousLeader) {
+    ///
+    /// @param sent the result of the request. If an earlier call has made it, its failure is
+    ///   reported again
+    public OperationResult await(MemberName previousLeader, OperationResult sent) {
+        boolean repeated = sent.changed() == Changed.NO;
         int handoverPolls = 0;
         for (int poll = 0; poll < POLLS_MAX && access.sleeper().sleep(POLL); poll++) {
             GroupView view = access.dcs().read();
             MemberStatus leader = view.leader();
             MemberStatus previous = view.view().member(previousLeader);
-            access.progress().step(progress(view, leader, previous));
+            if (!repeated) {
+                access.progress().step(progress(view, leader, previous));
+            }
             if (leader != null
                     && hasTargetRole(leader)
                     && leader.isRunning()
@@ -116,8 +136,9 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
                     if (++handoverPolls < HANDOVER_POLLS) {
                         continue;
                     }
-                    return new OperationResult(
-                            Outcome.REFUSED,
+                    return Results.failed(
+                            Reason.FAILED,
+                            sent.changed(),
                             leader.alarms().stream()
                                     .filter(alarm -> alarm.is(AlarmCode.SITE_HANDOVER_INCOMPLETE))
                                     .map(Alarm::text)
@@ -127,16 +148,22 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
                                                     + previousLeader));
                 }
                 String done = "Cluster %s is %sd".formatted(access.dcs().name(), verb());
-                access.progress().step(done);
-                return previous.alarms().stream()
-                        .filter(alarm -> isDemotion() && alarm.is(AlarmCode.NOT_ARCHIVED))
-                        .map(alarm -> new OperationResult(Outcome.REFUSED, alarm.text()))
-                        .findFirst()
-                        .orElse(new OperationResult(Outcome.DONE, done));
+                if (!repeated) {
+                    access.progress().step(done);
+                }
+                return (repeated ? view.members() : List.of(previous))
+                        .stream()
+                                .flatMap(member -> member.alarms().stream())
+                                .filter(alarm -> isDemotion() && alarm.is(AlarmCode.NOT_ARCHIVED))
+                                .map(alarm ->
+                                        Results.failed(Reason.FAILED, sent.changed(), alarm.text()))
+                                .findFirst()
+                                .orElse(repeated ? sent : Results.done(done));
             }
         }
-        return new OperationResult(
-                Outcome.UNKNOWN,
+        return Results.unknown(
+                Reason.TIMED_OUT,
+                sent.changed(),
                 "the %s is still in progress; check it with 'tamadactl list'".formatted(noun()));
     }
 
@@ -150,7 +177,7 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
                         previous == null ? "" : previous.state());
     }
 
-    private boolean hasTargetRole(MemberStatus leader) {
+    public boolean hasTargetRole(MemberStatus leader) {
         return leader.knownRole().orElse(null)
                 == (isDemotion() ? MemberRole.STANDBY_LEADER : MemberRole.PRIMARY);
     }

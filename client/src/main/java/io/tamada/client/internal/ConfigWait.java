@@ -1,7 +1,8 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.Changed;
 import io.tamada.client.OperationResult;
-import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,7 +90,7 @@ public final class ConfigWait {
                 .toList();
     }
 
-    /// Returns [Outcome#DONE], or [Outcome#UNKNOWN] with the members that are in doubt.
+    /// Returns success, or an unknown result with the members that are in doubt.
     public OperationResult result() {
         List<String> doubts =
                 groups.stream()
@@ -98,8 +99,8 @@ public final class ConfigWait {
                         .filter(Objects::nonNull)
                         .toList();
         return doubts.isEmpty()
-                ? new OperationResult(Outcome.DONE, "")
-                : new OperationResult(Outcome.UNKNOWN, String.join("; ", doubts));
+                ? Results.observed("")
+                : Results.unknown(Reason.NOT_READY, Changed.NO, String.join("; ", doubts));
     }
 
     /// Passes the doubts to the progress listener, for an operation that goes on in spite of them.

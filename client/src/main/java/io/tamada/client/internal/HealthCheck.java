@@ -2,6 +2,7 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
 import io.tamada.client.ClientException.InvalidRequest;
+import io.tamada.client.Reason;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.dcs.health.ClusterHealth;
@@ -55,6 +56,7 @@ public record HealthCheck(
         ClusterDcs dcs = access.dcs();
         if (!view.exists()) {
             throw new InvalidRequest(
+                    Reason.INVALID_STATE,
                     "Cluster '%s' does not exist in the DCS; check the cluster name and the namespace"
                             .formatted(dcs.name()));
         }

@@ -6,6 +6,7 @@ import io.tamada.client.ProgressListener;
 import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.internal.UrlHost;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.dcs.peer.MemberLogin;
 import io.tamada.ha.model.MemberStatus;
@@ -111,7 +112,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
 
     /// The right member may have the wrong data, which an operator must be able to replace.
     private static boolean isFromAnother(RestReply reply, MemberIdentity wanted) {
-        return reply instanceof RestReply.Answered(int status, String body)
+        return reply instanceof RestReply.Answered(int status, String body, _)
                 && (status == MemberIdentity.MISDIRECTED
                         || MemberIdentity.ofStatus(body).contradicts(wanted.withAnyData()));
     }
@@ -154,7 +155,10 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             HttpResponse<String> response =
                     login.send(request, recipient, line(request, member, timeout), List.of())
                             .join();
-            return new RestReply.Answered(response.statusCode(), response.body().strip());
+            return new RestReply.Answered(
+                    response.statusCode(),
+                    response.body().strip(),
+                    ErrorCode.parse(response.headers().firstValue(ErrorCode.HEADER).orElse("")));
         } catch (CompletionException e) {
             return switch (e.getCause()) {
                 case NoAnswer failure -> failure.reply;

@@ -1,26 +1,29 @@
 package io.tamada.client.internal;
 
-import io.tamada.client.ClientException;
+import io.tamada.client.Changed;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.ClientException.Unavailable;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.SwitchoverCheck;
 import io.tamada.client.SwitchoverRequest;
+import io.tamada.client.Verdict;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.limits.SwitchoverWait;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.Sites;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.LinkedHashMap;
@@ -46,7 +49,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     private MemberStatus leader() {
         MemberName name = view.leaderName();
         if (name == null) {
-            throw new InvalidRequest("This cluster has no leader");
+            throw new InvalidRequest(Reason.NO_LEADER, "This cluster has no leader");
         }
         return published(name);
     }
@@ -59,11 +62,13 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     /// @param site null for all sites
     private List<String> candidates(String action, @Nullable String site) {
         if (view.candidates(null).isEmpty()) {
-            throw new InvalidRequest("No candidates found to %s to".formatted(action));
+            throw new InvalidRequest(
+                    Reason.NO_CANDIDATE, "No candidates found to %s to".formatted(action));
         }
         List<String> names = view.candidates(site);
         if (names.isEmpty()) {
             throw new InvalidRequest(
+                    Reason.NO_CANDIDATE,
                     "No candidates found to %s to in site %s".formatted(action, site));
         }
         return names;
@@ -73,15 +78,53 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return request.candidate() == null ? null : Sites.named(request.candidate());
     }
 
+    /// Returns whether the member that an immediate request names serves as the leader. For a site,
+    /// it must be the only candidate there.
+    ///
+    /// @throws InvalidRequest if that member holds the leader key, but may be about to lose it
+    public boolean hasLeader(SwitchoverRequest request) {
+        MemberStatus leader = view.leader();
+        String site = site(request);
+        if (leader == null
+                || request.at() != null
+                || !(site == null
+                        ? leader.name().value().equals(request.candidate())
+                        : site.equals(leader.site()) && view.candidates(site).isEmpty())) {
+            return false;
+        }
+        Versioned<FailoverRequest> pending = view.view().failover();
+        if (pending != null && !isScheduled(pending.value())) {
+            throw new InvalidRequest(Reason.BUSY, leadsAlready());
+        }
+        MemberRole role =
+                view.settings().isStandbyCluster() ? MemberRole.STANDBY_LEADER : MemberRole.PRIMARY;
+        if (!leader.isRunning() || leader.knownRole().orElse(null) != role) {
+            throw new InvalidRequest(Reason.NOT_READY, leadsAlready());
+        }
+        return true;
+    }
+
+    public String leadsAlready() {
+        return "Member %s is already the leader of cluster %s"
+                .formatted(view.leaderName(), access.dcs().name());
+    }
+
+    private static boolean isScheduled(FailoverRequest request) {
+        return request instanceof FailoverRequest.Switchover(_, _, var at, _) && at != null;
+    }
+
     /// @param name null for any
     public void requireCandidate(String action, @Nullable String name) {
         List<String> candidates = candidates(action, null);
         if (name != null && !candidates.contains(name)) {
-            boolean leads = name.equals(String.valueOf(view.leaderName()));
+            if (name.equals(String.valueOf(view.leaderName()))) {
+                throw new InvalidRequest(Reason.IS_LEADER, leadsAlready());
+            }
             throw new InvalidRequest(
-                    (leads
-                                    ? "Member %s is already the leader of cluster %s"
-                                    : "Member %s does not exist in cluster %s or is tagged as nofailover")
+                    view.members().stream().anyMatch(m -> m.name().value().equals(name))
+                            ? Reason.INVALID_REQUEST
+                            : Reason.NO_SUCH_MEMBER,
+                    "Member %s does not exist in cluster %s or is tagged as nofailover"
                             .formatted(name, access.dcs().name()));
         }
     }
@@ -92,6 +135,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         Duration gap = request.maxGap();
         if (gap != null && gap.toSeconds() < 1) {
             throw new InvalidRequest(
+                    Reason.INVALID_REQUEST,
                     access.dcs().inputNames().maxGap() + " must be at least 1 second");
         }
         if (gap != null) {
@@ -104,22 +148,26 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
             // A leader that does not know sites would switch over to any member.
             if (leader.site() == null) {
                 throw new InvalidRequest(
+                        Reason.UNSUPPORTED,
                         "The leader %s has no site; name a candidate instead"
                                 .formatted(leader.name()));
             }
         }
         if (request.at() != null && view.settings().paused()) {
-            throw new InvalidRequest("Can't schedule switchover in the paused state");
+            throw new InvalidRequest(
+                    Reason.PAUSED, "Can't schedule switchover in the paused state");
         }
     }
 
     /// Patroni would ignore the limit.
     private void requireTamada(MemberFacts leader) {
         if (!leader.answered()) {
-            throw new InvalidRequest("The leader is unreachable: " + leader.report().problem());
+            throw new InvalidRequest(
+                    Reason.UNREACHABLE, "The leader is unreachable: " + leader.report().problem());
         }
         if (!leader.report().isTamada()) {
             throw new InvalidRequest(
+                    Reason.UNSUPPORTED,
                     "%s: the leader %s runs %s, which does not support it"
                             .formatted(
                                     access.dcs().inputNames().maxGap(),
@@ -129,6 +177,12 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     }
 
     public SwitchoverCheck check(SwitchoverRequest request) {
+        if (hasLeader(request)) {
+            return new SwitchoverCheck(
+                    List.of(new Verdict(Verdict.Level.OK, "cluster", leadsAlready(), "")),
+                    String.valueOf(view.leaderName()),
+                    Duration.ZERO);
+        }
         validate(request);
         String site = site(request);
         MemberName successor = site == null ? successor(request) : null;
@@ -180,7 +234,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         Duration timeout =
                 timeout().plus(gap == null ? Duration.ZERO : gap).plus(SwitchoverWait.of(gap));
         RestReply reply = access.api().call(leader, "POST", "switchover", body, timeout);
-        if (reply instanceof RestReply.Answered(int status, _) && status == 501) {
+        if (reply instanceof RestReply.Answered(int status, _, _) && status == 501) {
             // Old Patroni versions have only the /failover endpoint.
             reply = access.api().call(leader, "POST", "failover", body, timeout);
         }
@@ -218,7 +272,10 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         } catch (Unavailable e) {
             return sent.outcome() == Outcome.DONE
                     ? sent
-                    : new OperationResult(Outcome.UNKNOWN, sent.message() + "\n" + Errors.text(e));
+                    : Results.unknown(
+                            Reason.DCS_UNAVAILABLE,
+                            Changed.MAYBE,
+                            sent.message() + "\n" + Errors.text(e));
         }
     }
 
@@ -231,8 +288,9 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                         timeout,
                         Duration.ofSeconds(1),
                         this::hasEnded)) {
-            return new OperationResult(
-                    Outcome.UNKNOWN,
+            return Results.unknown(
+                    Reason.TIMED_OUT,
+                    Changed.MAYBE,
                     sent.message()
                             + "\nThe request is still in the DCS, or the cluster has no leader");
         }
@@ -242,8 +300,11 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                         && !leader.value().equals(candidate)
                         && (leader.equals(view.leaderName()) ? inDcs : candidate != null);
         return missed
-                ? new OperationResult(Outcome.REFUSED, sent.message() + "\nThe leader is " + leader)
-                : new OperationResult(Outcome.DONE, sent.message());
+                ? Results.failed(
+                        Reason.FAILED,
+                        leader.equals(view.leaderName()) ? Changed.MAYBE : Changed.YES,
+                        sent.message() + "\nThe leader is " + leader)
+                : Results.done(sent.message());
     }
 
     private boolean hasEnded() {
@@ -260,16 +321,18 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     private OperationResult result(
             String action, MemberStatus asked, RestReply reply, FailoverRequest direct) {
         return switch (reply) {
-            case RestReply.Answered(int status, String text) when status == 200 || status == 202 ->
-                    new OperationResult(status == 200 ? Outcome.DONE : Outcome.ACCEPTED, text);
-            case RestReply.Answered(_, String text) when text.contains("status unknown") ->
-                    new OperationResult(Outcome.UNKNOWN, reply.details());
-            case RestReply.Answered(int status, _) ->
-                    new OperationResult(
-                            Outcome.REFUSED,
-                            reply.details() + (status == 503 ? reason(asked) : ""));
+            case RestReply.Answered(int status, String text, _)
+                    when status == 200 || status == 202 ->
+                    status == 200 ? Results.done(text) : Results.accepted(text);
+            case RestReply.Answered _ ->
+                    Refusal.of(
+                            reply,
+                            reply.details()
+                                    + (Refusal.code(reply) == ErrorCode.FAILED
+                                            ? reason(asked)
+                                            : ""));
             // The request may be in progress; also writing the key could change the leader twice.
-            case RestReply.NoResponse _ -> new OperationResult(Outcome.UNKNOWN, reply.details());
+            case RestReply.NoResponse _ -> Refusal.of(reply, reply.details());
             case RestReply.Unreachable(String problem) -> writeDirectly(action, problem, direct);
         };
     }
@@ -278,7 +341,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     private String reason(MemberStatus leader) {
         try {
             if (access.api().get(leader, "journal?limit=" + JOURNAL_ENTRIES)
-                            instanceof RestReply.Answered(int status, String body)
+                            instanceof RestReply.Answered(int status, String body, _)
                     && status == 200
                     && Json.parse(body) instanceof List<?> entries) {
                 for (Object entry : entries.reversed()) {
@@ -306,35 +369,31 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return switch (access.dcs()
                 .write(new DcsEntry.Failover(request), Precondition.whatever())) {
             case WriteResult.Applied _ ->
-                    new OperationResult(
-                            Outcome.ACCEPTED, fallback + "\nInitialized " + action + " from DCS");
+                    Results.accepted(fallback + "\nInitialized " + action + " from DCS");
             case WriteResult.Refused(String reason) -> {
-                var lost = new OperationResult(Outcome.REFUSED, fallback + ": " + reason);
+                var lost = Results.refused(Reason.DCS_REJECTED, fallback + ": " + reason);
                 access.progress().unanswered(lost);
                 yield lost;
             }
-            case WriteResult.Unknown(String why) ->
-                    new OperationResult(Outcome.UNKNOWN, fallback + ": " + why);
+            case WriteResult.Unknown(String why) -> Results.unconfirmed(fallback + ": " + why);
         };
     }
 
-    /// Cancels a scheduled switchover.
-    public OperationResult cancel() {
+    public boolean hasScheduled() {
         Versioned<FailoverRequest> asked = view.view().failover();
-        if (asked == null
-                || !(asked.value() instanceof FailoverRequest.Switchover(_, _, var at, _)
-                        && at != null)) {
-            return new OperationResult(Outcome.DONE, "No pending scheduled switchover");
-        }
+        return asked != null && isScheduled(asked.value());
+    }
+
+    /// Cancels the switchover that is scheduled.
+    public OperationResult cancel() {
+        Versioned<FailoverRequest> asked = Objects.requireNonNull(view.view().failover());
         for (MemberStatus member : view.leaderFirst()) {
             RestReply reply =
                     access.api().call(member, "DELETE", "switchover", null, MemberApi.SHORT);
-            if (!(reply instanceof RestReply.Answered(int status, String body))) {
+            if (!(reply instanceof RestReply.Answered(int status, String body, _))) {
                 access.progress().warning(reply.details());
             } else if (status == 200 || status == 404) {
-                return status == 200
-                        ? new OperationResult(Outcome.DONE, "Success: " + body)
-                        : new OperationResult(Outcome.REFUSED, "Failed: " + body);
+                return status == 200 ? Results.done("Success: " + body) : Results.already(body);
             } else {
                 access.progress()
                         .step(
@@ -345,18 +404,20 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         access.progress().warning("no member has cancelled it, so it is removed from the DCS");
         return switch (access.dcs()
                 .write(new DcsEntry.Failover(null), Precondition.at(asked.revision()))) {
-            case WriteResult.Applied _ -> new OperationResult(Outcome.DONE, "");
+            case WriteResult.Applied _ -> Results.done("");
             case WriteResult.Refused(String reason) ->
                     throw new InvalidRequest(
+                            asked.equals(access.dcs().read().view().failover())
+                                    ? Reason.DCS_REJECTED
+                                    : Reason.CONFLICT,
                             "The DCS refused the change, so the request was not cancelled ("
                                     + reason
                                     + ")");
             case WriteResult.Unknown(String problem) ->
-                    throw new ClientException.Unavailable(
+                    Results.unconfirmed(
                             "The DCS did not confirm the change ("
                                     + problem
-                                    + "); check with 'tamadactl list'",
-                            new IOException(problem));
+                                    + "); check with 'tamadactl list'");
         };
     }
 }

@@ -73,7 +73,7 @@ public record MemberFacts(MemberStatus member, MemberReport report, @Nullable Du
         }
         Instant middle = time.wall().minusNanos(took / 2);
         try {
-            return reply instanceof RestReply.Answered(int status, String body) && status == 200
+            return reply instanceof RestReply.Answered(int status, String body, _) && status == 200
                     ? Timestamps.parse(Objects.toString(Json.parseObject(body).get("at"), ""))
                             .map(at -> Duration.between(middle, at))
                             .orElse(null)

@@ -3,6 +3,7 @@ package io.tamada.client.internal;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.RestartOptions;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.internal.Timestamps;
@@ -10,18 +11,21 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.internal.Values;
 import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Restart, reload and removal of members. The messages are those of `patronictl`.
+/// Restart and reload of members. The messages are those of `patronictl`.
 public record MemberOperations(ClusterAccess access) {
 
     private static final Pattern VERSION = Pattern.compile("[1-9]\\d+\\.\\d+|\\d\\.\\d+\\.\\d+");
@@ -34,16 +38,17 @@ public record MemberOperations(ClusterAccess access) {
     private static final Duration REPLAY_TIMEOUT = Duration.ofMinutes(1);
 
     private static final OperationResult NOTHING_TO_RESTART =
-            new OperationResult(Outcome.DONE, "No member was chosen");
+            Results.already("No member was chosen");
 
     /// A validated restart.
     ///
     /// @param timeout the response timeout
-    public record RestartCall(Map<String, Object> body, Duration timeout) {}
+    public record RestartCall(RestartOptions options, Map<String, Object> body, Duration timeout) {}
 
     static void requireVersion(@Nullable String version) {
         if (version != null && !VERSION.matcher(version).matches()) {
             throw new InvalidRequest(
+                    Reason.INVALID_REQUEST,
                     "Invalid PostgreSQL version format: X.Y or X.Y.Z is accepted: " + version);
         }
     }
@@ -61,7 +66,8 @@ public record MemberOperations(ClusterAccess access) {
         }
         if (options.at() != null) {
             if (settings.paused()) {
-                throw new InvalidRequest("Can't schedule restart in the paused state");
+                throw new InvalidRequest(
+                        Reason.PAUSED, "Can't schedule restart in the paused state");
             }
             body.put("schedule", Timestamps.iso(options.at()));
         }
@@ -71,23 +77,18 @@ public record MemberOperations(ClusterAccess access) {
         long seconds =
                 Values.seconds(startTimeout).orElse(settings.primaryStartTimeout().toSeconds());
         return new RestartCall(
-                body, options.at() != null ? MemberApi.SHORT : SLACK.plusSeconds(seconds));
+                options, body, options.at() != null ? MemberApi.SHORT : SLACK.plusSeconds(seconds));
     }
 
     public OperationResult restart(MemberStatus member, RestartCall request) {
         RestReply reply =
                 access.api().call(member, "POST", "restart", request.body(), request.timeout());
         return switch (reply.statusOrZero()) {
-            case 200 ->
-                    new OperationResult(
-                            Outcome.DONE, "Success: restart on member " + member.name());
-            case 202 ->
-                    new OperationResult(
-                            Outcome.ACCEPTED,
-                            "Success: restart scheduled on member " + member.name());
+            case 200 -> Results.done("Success: restart on member " + member.name());
+            case 202 -> Results.accepted("Success: restart scheduled on member " + member.name());
             case 409 ->
-                    new OperationResult(
-                            Outcome.REFUSED,
+                    Results.refused(
+                            Reason.ALREADY_SCHEDULED,
                             "Failed: another restart is already scheduled on member "
                                     + member.name());
             default -> failed("restart", member, reply);
@@ -105,27 +106,29 @@ public record MemberOperations(ClusterAccess access) {
             RestartOrder entry = left.removeFirst();
             MemberStatus member = entry.member();
             if (member.isPrimary() && member.isRestartPending() && tries.equals(Set.of(false))) {
-                access.progress()
-                        .warning(
-                                "No standby has restarted with the pending changes. Not restarted: "
-                                        + member.name());
-                break;
+                String skipped =
+                        "No standby has restarted with the pending changes. Not restarted: "
+                                + member.name();
+                access.progress().warning(skipped);
+                return worst.isSuccess()
+                        ? Results.worse(worst, Results.refused(Reason.INVALID_STATE, skipped))
+                        : worst;
             }
             if (entry.restartedPrimary() != null) {
                 awaitReplay(member, access.facts(entry.restartedPrimary()).report().position());
             }
             OperationResult one = restart(member, request);
             access.progress().step(one.message());
-            if (one.outcome() == Outcome.REFUSED && isUpToDate(member, request)) {
-                access.progress()
-                        .warning(
+            if (one.reason() == Reason.ALREADY_DONE) {
+                one =
+                        Results.already(
                                 member.name()
-                                        + " needs no restart, because its PostgreSQL is not older than that version");
-            } else {
-                worst = Results.worse(worst, one);
+                                        + " needs no restart, because it does not meet the conditions");
+                access.progress().warning(one.message());
             }
+            worst = Results.worse(worst, one);
             if (member.isRestartPending()) {
-                tries.add(one.isSuccess());
+                tries.add(one.reason() == Reason.OK);
             }
             if (!one.isSuccess() && !left.isEmpty() && mayBeDown(member, one.outcome())) {
                 access.progress()
@@ -156,16 +159,26 @@ public record MemberOperations(ClusterAccess access) {
             }
             OperationResult one = restart(member, request);
             access.progress().step(one.message());
+            if (one.reason() == Reason.ALREADY_SCHEDULED && isScheduled(member, request)) {
+                one =
+                        Results.already(
+                                "That restart is already scheduled on member " + member.name());
+                access.progress().warning(one.message());
+            }
             worst = Results.worse(worst, one);
         }
         return worst;
     }
 
-    /// A member refuses a restart whose condition it does not meet, which is no failure.
-    private boolean isUpToDate(MemberStatus member, RestartCall request) {
-        return request.body().get("postgres_version") instanceof String version
-                && access.facts(member).report().serverVersion()
-                        >= MemberFacts.versionNumber(version);
+    private static boolean isScheduled(MemberStatus member, RestartCall request) {
+        ScheduledRestart known = member.scheduledRestart();
+        OffsetDateTime at = request.options().at();
+        return known != null
+                && at != null
+                && Duration.between(known.at(), at.toInstant()).abs().toMillis() == 0
+                && known.filter().role() == null
+                && known.filter().onlyPending() == request.options().pendingOnly()
+                && Objects.equals(known.filter().belowVersion(), request.options().olderThan());
     }
 
     private boolean mayBeDown(MemberStatus member, Outcome restart) {
@@ -193,11 +206,10 @@ public record MemberOperations(ClusterAccess access) {
 
     public OperationResult cancelRestart(MemberStatus member) {
         RestReply reply = access.api().call(member, "DELETE", "restart", null, MemberApi.SHORT);
+        String flushed = "Success: flush scheduled restart for member " + member.name();
         return switch (reply.statusOrZero()) {
-            case 200, 404 ->
-                    new OperationResult(
-                            Outcome.DONE,
-                            "Success: flush scheduled restart for member " + member.name());
+            case 200 -> Results.done(flushed);
+            case 404 -> Results.already(flushed);
             default -> failed("flush scheduled restart", member, reply);
         };
     }
@@ -206,58 +218,20 @@ public record MemberOperations(ClusterAccess access) {
         RestReply reply = access.api().call(member, "POST", "reload", null, MemberApi.SHORT);
         return switch (reply.statusOrZero()) {
             case 202 ->
-                    new OperationResult(
-                            Outcome.ACCEPTED,
+                    Results.accepted(
                             "Reload request received for member %s and will be processed within %d seconds"
                                     .formatted(member.name(), loopWait.toSeconds()));
-            case 200 ->
-                    new OperationResult(
-                            Outcome.DONE, "No changes to apply on member " + member.name());
+            case 200 -> Results.already("No changes to apply on member " + member.name());
             default -> failed("reload", member, reply);
         };
     }
 
-    /// Asks the leader to stop keeping slots for a missing member.
-    public OperationResult remove(String name) {
-        MemberStatus leader = access.dcs().read().leader();
-        if (leader == null) {
-            throw new InvalidRequest(
-                    "The cluster has no leader; only the leader can remove a member");
-        }
-        if (leader.software() == null) {
-            throw new InvalidRequest(
-                    "The leader %s runs Patroni, which removes a member only after member_slots_ttl"
-                            .formatted(leader.name()));
-        }
-        RestReply reply =
-                access.api()
-                        .call(
-                                leader,
-                                "POST",
-                                "remove-member",
-                                Map.of("member", name),
-                                Duration.ofMinutes(1));
-        if (reply.statusOrZero() == 200) {
-            return new OperationResult(
-                    Outcome.DONE,
-                    "Success: " + name + " was removed, and its replication slots will be dropped");
-        }
-        return new OperationResult(
-                reply instanceof RestReply.NoResponse ? Outcome.UNKNOWN : Outcome.REFUSED,
-                "Failed: removal of %s by the leader %s (%s)"
-                        .formatted(name, leader.name(), reply.details()));
-    }
-
     OperationResult failed(String action, MemberStatus member, RestReply reply) {
         String start = "Failed: %s for member %s, ".formatted(action, member.name());
-        if (reply instanceof RestReply.Answered(int status, String body)) {
-            return new OperationResult(
-                    Outcome.REFUSED, start + "status code=%d, (%s)".formatted(status, body));
+        if (reply instanceof RestReply.Answered(int status, String body, _)) {
+            return Refusal.of(reply, start + "status code=%d, (%s)".formatted(status, body));
         }
-        OperationResult result =
-                new OperationResult(
-                        reply instanceof RestReply.NoResponse ? Outcome.UNKNOWN : Outcome.REFUSED,
-                        start + "(" + reply.details() + ")");
+        OperationResult result = Refusal.of(reply, start + "(" + reply.details() + ")");
         access.progress().unanswered(result);
         return result;
     }

@@ -1,8 +1,9 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.Changed;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
-import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
@@ -15,17 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Turns a cluster's maintenance mode on or off, for `pause` and `resume`.
 public record PauseSwitch(ClusterAccess access, boolean on) {
 
-    private static final Duration PATCH_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final String LEADER_UNREACHABLE =
             "the leader's agent does not respond, so another member may be promoted";
-
-    /// @throws InvalidRequest if the cluster is already in that mode
-    public void validate(GroupView view) {
-        if (view.settings().paused() == on) {
-            throw new InvalidRequest(on ? "Cluster is already paused" : "Cluster is not paused");
-        }
-    }
 
     /// @param confirmation runs after a warning of split-brain; it throws to cancel
     public OperationResult request(GroupView before, Runnable confirmation) {
@@ -38,33 +31,42 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         }
         Map<String, @Nullable Object> patch =
                 Collections.singletonMap("pause", on ? Boolean.TRUE : null);
+        String nobody = "Can not find accessible cluster member";
+        OperationResult lost = Results.refused(Reason.UNREACHABLE, nobody);
         for (MemberStatus member : before.leaderFirst()) {
-            switch (access.api().call(member, "PATCH", "config", patch, PATCH_TIMEOUT)) {
-                case RestReply.Answered(int status, String body) when status == 200 -> {
+            RestReply reply = access.patchConfig(member, patch);
+            switch (reply) {
+                case RestReply.Answered(int status, String body, _) when status == 200 -> {
                     return done();
                 }
-                case RestReply.Answered(int status, String body) -> {
-                    return new OperationResult(
-                            Outcome.REFUSED,
-                            "Failed: %s cluster management status code=%d, (%s)"
-                                    .formatted(verb(), status, body));
+                case RestReply.Answered(int status, String body, _) -> {
+                    return Results.after(
+                            lost.changed(),
+                            Refusal.of(
+                                    reply,
+                                    "Failed: %s cluster management status code=%d, (%s)"
+                                            .formatted(verb(), status, body)));
                 }
-                case RestReply.Unreachable(String problem) ->
-                        access.progress()
-                                .warning(
-                                        "Member %s is not accessible: %s"
-                                                .formatted(member.name(), problem));
-                case RestReply.NoResponse(String problem) ->
-                        access.progress()
-                                .warning(
-                                        "Member %s is not accessible: %s"
-                                                .formatted(member.name(), problem));
+                case RestReply.Unreachable _, RestReply.NoResponse _ -> {
+                    access.progress()
+                            .warning(
+                                    "Member %s is not accessible: %s"
+                                            .formatted(member.name(), reply.details()));
+                    lost = Results.worse(lost, Refusal.of(reply, nobody));
+                }
+            }
+            if (access.dcs().limit().hasPassed()) {
+                break;
             }
             if (!on && before.view().leader().isHeldBy(member.name())) {
                 warnOfSplitBrain(LEADER_UNREACHABLE, confirmation);
             }
         }
-        throw new InvalidRequest("Can not find accessible cluster member");
+        if (lost.changed() == Changed.NO) {
+            throw new InvalidRequest(Reason.UNREACHABLE, nobody);
+        }
+        access.progress().unanswered(lost);
+        return lost;
     }
 
     private void warnOfSplitBrain(String cause, Runnable confirmation) {
@@ -76,8 +78,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
     }
 
     private OperationResult done() {
-        return new OperationResult(
-                Outcome.DONE, "Success: cluster management is " + (on ? "paused" : "resumed"));
+        return Results.done("Success: cluster management is " + (on ? "paused" : "resumed"));
     }
 
     private String verb() {
@@ -87,11 +88,15 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
     /// Polls until every member has published the new state or lost its key. A cycle can take
     /// longer than `loop_wait`, but within `ttl` a member does one or the other. Where keys outlast
     /// that, a member whose key has not changed at all is considered down.
-    public OperationResult await(GroupView before) {
-        access.progress()
-                .step(
-                        "'%s' request sent, waiting until it is recognized by all nodes"
-                                .formatted(verb()));
+    ///
+    /// @param sent the result of the request, which an earlier call may have made
+    public OperationResult await(GroupView before, OperationResult sent) {
+        if (sent.changed() != Changed.NO) {
+            access.progress()
+                    .step(
+                            "'%s' request sent, waiting until it is recognized by all nodes"
+                                    .formatted(verb()));
+        }
         Map<MemberName, MemberStatus> waitedFor = new TreeMap<>();
         before.members().stream()
                 .filter(m -> m.apiUrl() != null)
@@ -102,7 +107,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
             GroupView now = access.dcs().read();
             waitedFor.keySet().removeIf(name -> now.view().member(name) == null);
             if (waitedFor.values().stream().allMatch(old -> hasNoticed(now, old))) {
-                return done();
+                return sent;
             }
             behind =
                     waitedFor.values().stream()
@@ -112,14 +117,18 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                             .map(old -> old.name().value())
                             .toList();
             if (i < ttl && !access.sleeper().sleep(POLL)) {
-                break;
+                return Results.unknown(
+                        Reason.TIMED_OUT,
+                        sent.changed(),
+                        "Not all members have recognized the pause state yet");
             }
         }
         if (behind.isEmpty()) {
-            return done();
+            return sent;
         }
-        return new OperationResult(
-                Outcome.UNKNOWN,
+        return Results.unknown(
+                Reason.TIMED_OUT,
+                sent.changed(),
                 "%s members didn't recognized pause state after %d seconds"
                         .formatted(String.join(", ", behind), ttl));
     }

@@ -1,7 +1,8 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.Changed;
 import io.tamada.client.OperationResult;
-import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
@@ -35,8 +36,7 @@ public record Reinitialization(ClusterAccess access) {
         body.put("from_leader", fromLeader);
         RestReply reply = access.api().call(member, "POST", "reinitialize", body, REQUEST_TIMEOUT);
         return reply.statusOrZero() == 200
-                ? new OperationResult(
-                        Outcome.ACCEPTED, "Success: reinitialize for member " + member.name())
+                ? Results.accepted("Success: reinitialize for member " + member.name())
                 : new MemberOperations(access).failed("reinitialize", member, reply);
     }
 
@@ -50,22 +50,16 @@ public record Reinitialization(ClusterAccess access) {
             Predicate<MemberStatus> cancelsTask) {
         OperationResult result = begin(member, force, fromLeader);
         access.progress().step(result.message());
-        return !force && isBusy(result) && cancelsTask.test(member)
+        return !force && result.reason() == Reason.BUSY && cancelsTask.test(member)
                 ? begin(member, true, fromLeader, cancelsTask)
                 : result;
-    }
-
-    /// Whether the request was refused because another task is running. Patroni's API has only this
-    /// text for it.
-    private static boolean isBusy(OperationResult result) {
-        return result.message().endsWith(" already in progress)");
     }
 
     /// @return the worst result
     public OperationResult await(List<MemberStatus> started) {
         List<MemberStatus> waiting = new ArrayList<>(started);
         Map<MemberStatus, Course> courses = new HashMap<>();
-        OperationResult worst = new OperationResult(Outcome.DONE, "Reinitialize is completed");
+        OperationResult worst = Results.observed("Reinitialize is completed");
         int announced = 0;
         Deadline deadline = Deadline.after(access.time(), WAIT_MAX);
         for (int poll = 0; !waiting.isEmpty() && !deadline.hasPassed(); poll++) {
@@ -105,8 +99,9 @@ public record Reinitialization(ClusterAccess access) {
         access.progress().waiting("");
         return waiting.isEmpty()
                 ? worst
-                : new OperationResult(
-                        Outcome.UNKNOWN,
+                : Results.unknown(
+                        Reason.TIMED_OUT,
+                        Changed.YES,
                         "Reinitialize is still in progress on: " + ClusterAccess.names(waiting));
     }
 
@@ -142,8 +137,9 @@ public record Reinitialization(ClusterAccess access) {
             }
             // A member whose clone failed also returns to running, with its old data.
             if (facts.report().alarms().stream().anyMatch(a -> a.is(AlarmCode.REINIT_FAILED))) {
-                return new OperationResult(
-                        Outcome.REFUSED,
+                return Results.failed(
+                        Reason.FAILED,
+                        Changed.MAYBE,
                         "Failed: reinitialize for member "
                                 + facts.name()
                                 + ": "
@@ -153,13 +149,13 @@ public record Reinitialization(ClusterAccess access) {
                     ? unknown(
                             facts,
                             "it is running, but its agent was unreachable meanwhile; check its log")
-                    : new OperationResult(
-                            Outcome.DONE, "Reinitialize is completed on: " + facts.name());
+                    : Results.done("Reinitialize is completed on: " + facts.name());
         }
 
         private static OperationResult unknown(MemberFacts facts, String reason) {
-            return new OperationResult(
-                    Outcome.UNKNOWN,
+            return Results.unknown(
+                    Reason.UNREACHABLE,
+                    Changed.MAYBE,
                     "The result of reinitialize for member "
                             + facts.name()
                             + " is unknown: "

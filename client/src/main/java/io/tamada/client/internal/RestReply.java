@@ -1,6 +1,8 @@
 package io.tamada.client.internal;
 
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.peer.ErrorCode;
+import org.jspecify.annotations.Nullable;
 
 /// The result of a request to a member.
 public sealed interface RestReply {
@@ -8,7 +10,8 @@ public sealed interface RestReply {
     /// The member responded.
     ///
     /// @param body without leading and trailing whitespace
-    record Answered(int status, String body) implements RestReply {
+    /// @param code null if the member has sent none that this release knows
+    record Answered(int status, String body, @Nullable ErrorCode code) implements RestReply {
 
         public boolean isSuccess() {
             return status / 100 == 2;
@@ -29,7 +32,7 @@ public sealed interface RestReply {
     /// The description of a failure for the operator.
     default String details() {
         return switch (this) {
-            case Answered(int status, String body) -> status + ", " + body;
+            case Answered(int status, String body, _) -> status + ", " + body;
             case Unreachable(String problem) -> problem;
             case NoResponse(String problem) -> problem;
         };
@@ -37,7 +40,7 @@ public sealed interface RestReply {
 
     /// Reads the response as a status document.
     default MemberReport report() {
-        return this instanceof Answered(_, String body)
+        return this instanceof Answered(_, String body, _)
                 ? MemberReport.parse(body)
                 : MemberReport.unreachable(details());
     }

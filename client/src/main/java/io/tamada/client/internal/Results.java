@@ -1,13 +1,82 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.Changed;
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
+import io.tamada.ha.model.internal.Errors;
 
-/// Combines the results of an operation on several members.
+/// Creates and combines results. A result is retriable only if nothing was changed, unless its
+/// operation is [repeatable][#repeatable].
 public final class Results {
     private Results() {}
 
-    /// Returns the result with the worse outcome, or the later one.
+    public static OperationResult done(String message) {
+        return of(Outcome.DONE, Reason.OK, Changed.YES, message);
+    }
+
+    /// The success of a wait.
+    public static OperationResult observed(String message) {
+        return of(Outcome.DONE, Reason.OK, Changed.NO, message);
+    }
+
+    public static OperationResult accepted(String message) {
+        return of(Outcome.ACCEPTED, Reason.OK, Changed.YES, message);
+    }
+
+    public static OperationResult already(String message) {
+        return of(Outcome.DONE, Reason.ALREADY_DONE, Changed.NO, message);
+    }
+
+    public static OperationResult refused(Reason reason, String message) {
+        return failed(reason, Changed.NO, message);
+    }
+
+    public static OperationResult refused(InvalidRequest refusal) {
+        return refused(refusal.reason(), Errors.text(refusal));
+    }
+
+    public static OperationResult failed(Reason reason, Changed changed, String message) {
+        return of(Outcome.REFUSED, reason, changed, message);
+    }
+
+    public static OperationResult unknown(Reason reason, Changed changed, String message) {
+        return of(Outcome.UNKNOWN, reason, changed, message);
+    }
+
+    /// The result of a write that the DCS has not confirmed.
+    public static OperationResult unconfirmed(String message) {
+        return unknown(Reason.DCS_UNAVAILABLE, Changed.MAYBE, message);
+    }
+
+    public static OperationResult of(
+            Outcome outcome, Reason reason, Changed changed, String message) {
+        return new OperationResult(
+                outcome, reason, changed, reason.isTransient() && changed == Changed.NO, message);
+    }
+
+    /// For an operation that continues or does nothing when it is repeated.
+    public static OperationResult repeatable(OperationResult result) {
+        return new OperationResult(
+                result.outcome(),
+                result.reason(),
+                result.changed(),
+                result.reason().isTransient(),
+                result.message());
+    }
+
+    /// Returns the result of a later step, with what an earlier one has changed.
+    public static OperationResult after(Changed earlier, OperationResult later) {
+        Changed changed = earlier.compareTo(later.changed()) > 0 ? earlier : later.changed();
+        boolean acted = later.reason() == Reason.ALREADY_DONE && changed != Changed.NO;
+        return of(later.outcome(), acted ? Reason.OK : later.reason(), changed, later.message());
+    }
+
+    /// Returns the result with the worse outcome, or the later one, with the changes of both.
     public static OperationResult worse(OperationResult earlier, OperationResult later) {
-        return later.outcome().worse(earlier.outcome()) == later.outcome() ? later : earlier;
+        return later.outcome().worse(earlier.outcome()) == later.outcome()
+                ? after(earlier.changed(), later)
+                : after(later.changed(), earlier);
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException.InvalidRequest;
+import io.tamada.client.Reason;
 import io.tamada.client.RestartStep;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
@@ -23,7 +24,7 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
     /// @throws InvalidRequest if the cluster is not healthy enough for a rolling restart
     List<RestartStep> steps() {
         if (view.leader() == null) {
-            throw new InvalidRequest("This cluster has no leader");
+            throw new InvalidRequest(Reason.NO_LEADER, "This cluster has no leader");
         }
         if (needed.isEmpty()) {
             return List.of();
@@ -88,11 +89,13 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
     private void requireHealthy() {
         if (view.settings().paused()) {
             throw new InvalidRequest(
+                    Reason.PAUSED,
                     "The cluster is paused; resume it, or restart the members one by one");
         }
         for (MemberStatus member : view.members()) {
             if (!member.isRunning()) {
                 throw new InvalidRequest(
+                        Reason.NOT_READY,
                         "Member %s is '%s'; repair it first, so that only one member is down at a time"
                                 .formatted(member.name(), member.state()));
             }
@@ -116,6 +119,7 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
                                         && m.tags().replicateFrom() == null);
         if (isSynchronous(standby) && !replaceable) {
             throw new InvalidRequest(
+                    Reason.MEMBER_NEEDED,
                     "%s is the last synchronous standby and no other member can replace it; add a standby, or restart it by name and accept the gap"
                             .formatted(standby.name()));
         }

@@ -1,8 +1,11 @@
 package io.tamada.client.internal;
 
+import io.tamada.client.Changed;
 import io.tamada.client.ClientException.InvalidRequest;
+import io.tamada.client.ClientException.Unavailable;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.RestartOptions;
 import io.tamada.client.RestartStep;
 import io.tamada.client.RollingRestartOptions;
@@ -33,6 +36,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         for (MemberFacts facts : access.facts(view.members())) {
             if (!facts.answered()) {
                 throw new InvalidRequest(
+                        Reason.UNREACHABLE,
                         "Member %s is unreachable: %s"
                                 .formatted(facts.name(), facts.report().problem()));
             }
@@ -52,6 +56,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
                         member -> !options.all() && !member.isRestartPending());
         if (!options.all() && !wait.result().isSuccess()) {
             throw new InvalidRequest(
+                    Reason.NOT_READY,
                     wait.result().message()
                             + "; it is unknown which members need a restart, so none was restarted");
         }
@@ -70,7 +75,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
     private boolean isOutdated(MemberStatus member) {
         try {
             return access.api().get(member, "live")
-                            instanceof RestReply.Answered(int status, String body)
+                            instanceof RestReply.Answered(int status, String body, _)
                     && status == 200
                     && Boolean.TRUE.equals(Json.parseObject(body).get("server_outdated"));
         } catch (JsonException e) {
@@ -82,17 +87,30 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         for (int i = 0; i < steps.size(); i++) {
             RestartStep step = steps.get(i);
             access.progress().step("[%d/%d] %s".formatted(i + 1, steps.size(), step));
-            OperationResult result = take(step);
+            OperationResult result = attempt(step);
             if (result.outcome() != Outcome.DONE) {
-                return new OperationResult(
-                        result.outcome().worse(Outcome.REFUSED),
+                return Results.of(
+                        result.isSuccess() ? Outcome.UNKNOWN : result.outcome(),
+                        result.isSuccess() ? Reason.UNREACHABLE : result.reason(),
+                        i > 0 ? Changed.YES : result.changed(),
                         "Rolling restart stopped at %s: %s. Fix the cause and run it again to continue"
                                 .formatted(step.member(), result.message()));
             }
         }
-        return new OperationResult(
-                Outcome.DONE,
-                steps.isEmpty() ? "No member needs a restart" : "Rolling restart is complete");
+        return steps.isEmpty()
+                ? Results.already("No member needs a restart")
+                : Results.done("Rolling restart is complete");
+    }
+
+    /// An exception would hide what the earlier steps have changed.
+    private OperationResult attempt(RestartStep step) {
+        try {
+            return take(step);
+        } catch (InvalidRequest e) {
+            return Results.refused(e);
+        } catch (Unavailable e) {
+            return Results.unconfirmed(Errors.text(e));
+        }
     }
 
     private OperationResult take(RestartStep step) {
@@ -100,7 +118,8 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         MemberStatus member = view.view().member(MemberName.of(step.member()));
         if (member == null
                 || view.isLeader(member) == (step.action() == RestartStep.Action.RESTART_STANDBY)) {
-            return refused("it has left the cluster, or the leader has changed");
+            return Results.refused(
+                    Reason.CONFLICT, "it has left the cluster, or the leader has changed");
         }
         OperationResult result =
                 switch (step.action()) {
@@ -114,18 +133,21 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         boolean back = step.action() == RestartStep.Action.RESTART_LEADER || awaitCaughtUp(member);
         return back && awaitPublished(member)
                 ? result
-                : refused("it did not recover within " + options.timeout().toSeconds() + " s");
+                : Results.failed(
+                        Reason.TIMED_OUT,
+                        Changed.YES,
+                        access.dcs().limit().hasPassed()
+                                ? CallLimit.PASSED
+                                : "it did not recover within "
+                                        + options.timeout().toSeconds()
+                                        + " s");
     }
 
     private OperationResult restartStandby(MemberStatus member) {
         if (!awaitCaughtUp(member)) {
-            return refused("it did not catch up with the leader");
+            return Results.refused(Reason.NOT_READY, "it did not catch up with the leader");
         }
-        try {
-            new RollingPlan(access.dcs().read(), List.of(member)).requireReplacement(member);
-        } catch (InvalidRequest e) {
-            return refused(Errors.text(e));
-        }
+        new RollingPlan(access.dcs().read(), List.of(member)).requireReplacement(member);
         return restart(member);
     }
 
@@ -184,9 +206,5 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
                                     || now.tags().noStream()
                                     || "streaming".equals(now.replicationState()));
                 });
-    }
-
-    private static OperationResult refused(String reason) {
-        return new OperationResult(Outcome.REFUSED, reason);
     }
 }

@@ -120,7 +120,7 @@ class HttpMemberApiTest {
                 new RawServer(
                         "HTTP/1.0 503 Service Unavailable\r\nServer: Patroni\r\n\r\npostgres is still starting")) {
             assertThat(call(PLAIN, server.url(), LONG))
-                    .isEqualTo(new RestReply.Answered(503, "postgres is still starting"));
+                    .isEqualTo(new RestReply.Answered(503, "postgres is still starting", null));
         }
     }
 
@@ -136,7 +136,7 @@ class HttpMemberApiTest {
         String well = "HTTP/1.0 200 OK\r\n\r\nwell";
         try (RawServer server = new RawServer("", well)) {
             assertThat(call("GET", PLAIN, server.url(), LONG))
-                    .isEqualTo(new RestReply.Answered(200, "well"));
+                    .isEqualTo(new RestReply.Answered(200, "well", null));
         }
         try (RawServer server = new RawServer("", well)) {
             assertThat(call(PLAIN, server.url(), LONG)).isInstanceOf(RestReply.NoResponse.class);
@@ -219,7 +219,7 @@ class HttpMemberApiTest {
     void certificatesAreVerifiedUnlessToldOtherwise() throws IOException, InterruptedException {
         HttpsServer server = secure(shown(authority.sign("right", "127.0.0.1")), false);
         try {
-            RestReply ok = new RestReply.Answered(200, "ok");
+            RestReply ok = new RestReply.Answered(200, "ok", null);
             assertRefused(call(PLAIN, url(server), LONG));
             assertThat(call(trusting(authority.ca()), url(server), LONG)).isEqualTo(ok);
             assertThat(call(new RestAccess(null, true, null, null, null, null), url(server), LONG))
@@ -239,7 +239,7 @@ class HttpMemberApiTest {
             RestAccess chainOnly =
                     new RestAccess(null, true, authority.ca().toString(), own, null, null);
             assertThat(call(chainOnly, url(server), LONG))
-                    .isEqualTo(new RestReply.Answered(200, "ok"));
+                    .isEqualTo(new RestReply.Answered(200, "ok", null));
             RestAccess wrongChain = new RestAccess(null, true, null, own, null, null);
             assertRefused(call(wrongChain, url(server), LONG));
         } finally {
@@ -269,7 +269,7 @@ class HttpMemberApiTest {
                                 "geheim");
                 assertThat(call(access, url(server), LONG))
                         .as(key.toString())
-                        .isEqualTo(new RestReply.Answered(200, "ok"));
+                        .isEqualTo(new RestReply.Answered(200, "ok", null));
             }
             assertThat(call(trusting(authority.ca()), url(server), LONG))
                     .isNotInstanceOf(RestReply.Answered.class);

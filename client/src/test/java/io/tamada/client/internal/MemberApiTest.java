@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberApiTest {
 
-    private static final RestReply WELL = new RestReply.Answered(200, "{}");
+    private static final RestReply WELL = new RestReply.Answered(200, "{}", null);
     private static final RestReply LATE = new RestReply.NoResponse("timeout");
     private static final RestReply REFUSED = new RestReply.Unreachable("connection refused");
 

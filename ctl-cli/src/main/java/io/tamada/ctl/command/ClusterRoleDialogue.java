@@ -7,7 +7,6 @@ import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.StandbySource;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.CtlError;
 import io.tamada.ctl.terminal.Prompt;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +24,10 @@ final class ClusterRoleDialogue {
                 source == null
                         ? cluster.prepare().promoteCluster()
                         : cluster.prepare().demoteCluster(source);
+        if (CtlCommand.isAlreadyDone(ctl, change)) {
+            ctl.console().line(CtlCommand.required(change.run()).message());
+            return Outcome.DONE;
+        }
         if (ctl.asPatronictl()) {
             ctl.console().line("Current cluster topology");
         }
@@ -32,11 +35,8 @@ final class ClusterRoleDialogue {
         String verb = source == null ? "promote" : "demote";
         String question = Prompt.CLUSTER_ROLE.text(ctl, verb, cluster.scope());
         MemberChoice.confirm(ctl, force, source == null ? "promotion" : "demotion", question);
-        OperationResult requested = change.start();
-        if (!requested.isSuccess()) {
-            throw new CtlError(requested.message());
-        }
-        OperationResult result = change.run();
+        OperationResult _ = CtlCommand.required(change.start());
+        OperationResult result = CtlCommand.followed(change.run());
         if (result.outcome() == Outcome.UNKNOWN) {
             ctl.console().printError("Warning: " + result.message());
             return Outcome.UNKNOWN;
@@ -45,9 +45,6 @@ final class ClusterRoleDialogue {
             ctl.console().line(ctl.nowInSeconds() + " cluster is successfully " + verb + "d");
         }
         ctl.showMembers(cluster, List.of(cluster.snapshot()));
-        if (!result.isSuccess()) {
-            throw new CtlError(result.message());
-        }
-        return Outcome.DONE;
+        return CtlCommand.required(result).outcome();
     }
 }

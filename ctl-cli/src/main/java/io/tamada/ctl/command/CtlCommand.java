@@ -1,13 +1,27 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.Changed;
+import io.tamada.client.ClientException;
+import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.ctl.Ctl;
+import io.tamada.ctl.CtlError;
 import io.tamada.ctl.terminal.Console;
+import io.tamada.ha.model.internal.Errors;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.Callable;
 
 /// The base class of all commands.
 public abstract class CtlCommand implements Callable<Integer> {
+
+    /// The reasons that mean that a member or the DCS has rejected a request, or that it has not
+    /// arrived. For any other, an error is in the command or in the state of the cluster.
+    private static final Set<Reason> REJECTIONS =
+            EnumSet.of(
+                    Reason.ACCESS_DENIED, Reason.UNREACHABLE, Reason.DCS_REJECTED, Reason.CONFLICT);
 
     public final Ctl ctl;
 
@@ -17,12 +31,50 @@ public abstract class CtlCommand implements Callable<Integer> {
 
     /// Runs the command.
     ///
-    /// @throws io.tamada.ctl.CtlError if the command fails
+    /// @throws CtlError if the command fails
     protected abstract Outcome act();
 
     @Override
     public final Integer call() {
-        return code(act());
+        try {
+            return code(act());
+        } catch (ClientException.InvalidRequest e) {
+            return error(Outcome.REFUSED, e.reason(), Errors.text(e));
+        } catch (CtlError.Failed e) {
+            return error(e.result().outcome(), e.result().reason(), e.result().message());
+        }
+    }
+
+    /// `patronictl` exits with 1 after every error.
+    private int error(Outcome outcome, Reason reason, String message) {
+        console().progress("");
+        console().printError("Error: " + message);
+        return ctl.exitsStrictly() && (outcome == Outcome.UNKNOWN || REJECTIONS.contains(reason))
+                ? code(outcome)
+                : 1;
+    }
+
+    /// Ends the command unless the operation has succeeded.
+    static OperationResult required(OperationResult result) {
+        if (!result.isSuccess()) {
+            throw new CtlError.Failed(result);
+        }
+        return result;
+    }
+
+    /// Returns whether there is nothing to confirm. For `patronictl` that is an error.
+    static boolean isAlreadyDone(Ctl ctl, Operation<?> operation) {
+        if (operation.isAlreadyDone() && ctl.asPatronictl()) {
+            throw new CtlError(operation.start().message());
+        }
+        return operation.isAlreadyDone();
+    }
+
+    /// Ends the command with an error if the DCS was lost during the wait for a change.
+    static OperationResult followed(OperationResult result) {
+        return result.reason() == Reason.DCS_UNAVAILABLE && result.changed() == Changed.YES
+                ? required(result)
+                : result;
     }
 
     /// The exit code. Commands that `patronictl` does not have may override it.

@@ -6,7 +6,6 @@ import io.tamada.client.ClusterClient;
 import io.tamada.client.ConfigCheck;
 import io.tamada.client.ConfigTrial;
 import io.tamada.client.Operation;
-import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.Verdict;
 import io.tamada.configuration.ConfigDifference;
@@ -111,6 +110,7 @@ final class EditConfigCommand extends CtlCommand {
                     "Do not ask for confirmation, and do not have the members try the change first.")
     private boolean force;
 
+    private ConfigDocument original = ConfigDocument.EMPTY;
     private boolean changed;
 
     EditConfigCommand(Ctl ctl) {
@@ -152,11 +152,11 @@ final class EditConfigCommand extends CtlCommand {
             ctl.failIfStrict("Aborted edit-config");
             return Outcome.DONE;
         }
-        OperationResult written = edit.run();
-        if (!written.isSuccess()) {
-            throw new CtlError(written.message());
+        // For patronictl, a concurrent change of any setting is an error.
+        if (ctl.asPatronictl() && !target.config().equals(original)) {
+            throw new CtlError("Config modification aborted due to concurrent changes");
         }
-        return report(written);
+        return report(required(edit.run()));
     }
 
     @Override
@@ -186,6 +186,7 @@ final class EditConfigCommand extends CtlCommand {
         } else {
             after = replacing(before, new ConfigEditor(ctl).edit(target.scope(), before));
         }
+        original = before;
         changed = !after.equals(before);
         if (!quiet) {
             show(before, after);

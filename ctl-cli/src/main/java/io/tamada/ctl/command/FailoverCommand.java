@@ -60,6 +60,9 @@ final class FailoverCommand extends CtlCommand {
         }
         ClusterSnapshot view = transfer.view();
         Operation<?> failover = transfer.cluster().prepare().failover(view, to);
+        if (isAlreadyDone(ctl, failover)) {
+            return report(failover.run());
+        }
         MemberName name = MemberName.of(to);
         SyncState sync = view.view().sync().value();
         boolean asynchronous =

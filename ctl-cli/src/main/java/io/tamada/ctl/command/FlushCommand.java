@@ -1,8 +1,11 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
+import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.terminal.Prompt;
 import io.tamada.ha.model.MemberStatus;
@@ -100,7 +103,15 @@ final class FlushCommand extends CtlCommand {
 
     private Outcome switchover() {
         ClusterClient target = ctl.open(addressed().cluster(), group);
-        OperationResult result = target.prepare().cancelSwitchover().run();
+        Operation<ClusterSnapshot> cancellation = target.prepare().cancelSwitchover();
+        OperationResult result = required(cancellation.run());
+        if (ctl.asPatronictl()
+                && result.reason() == Reason.ALREADY_DONE
+                && !cancellation.isAlreadyDone()) {
+            // The request has vanished since it was read.
+            console().line("Failed: " + result.message());
+            return result.outcome();
+        }
         // Only a member's response has a text.
         if (result.message().isEmpty()) {
             console()

@@ -35,6 +35,7 @@ final class PauseCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         Operation<?> pause = ctl.openGroup(cluster, group).prepare().pause();
-        return report(wait ? pause.run() : pause.start());
+        boolean _ = isAlreadyDone(ctl, pause);
+        return report(wait ? followed(pause.run()) : pause.start());
     }
 }

@@ -3,7 +3,6 @@ package io.tamada.ctl.command;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Operation;
-import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
@@ -81,10 +80,6 @@ final class RemoveCommand extends CtlCommand {
                 throw new CtlError("You did not specify the current leader of the cluster");
             }
         }
-        OperationResult result = removal.run();
-        if (!result.isSuccess()) {
-            throw new CtlError(result.message());
-        }
-        return Outcome.DONE;
+        return required(removal.run()).outcome();
     }
 }

@@ -1,6 +1,6 @@
 package io.tamada.ctl.command;
 
-import io.tamada.client.OperationResult;
+import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
@@ -13,8 +13,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "remove-member",
         description = {
-            "Removes a missing member without waiting for member_slots_ttl.",
-            "Its replication slots are dropped, so it may need a new clone if it returns."
+            "Removes a stopped member, with its replication slots and its voter in the embedded DCS.",
+            "Waits until the member is known to be down and no commit depends on it, and can be repeated. The member may need a new clone if it returns."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl remove-member batman pg2"})
@@ -25,7 +25,7 @@ final class RemoveMemberCommand extends CtlCommand {
             arity = "1..2",
             hideParamSyntax = true,
             description =
-                    "The member as shown below the table of list. The cluster defaults to the configured scope.")
+                    "The member as list shows it, in or below the table. The cluster defaults to the configured scope.")
     private List<String> names = List.of();
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
@@ -43,15 +43,13 @@ final class RemoveMemberCommand extends CtlCommand {
         String cluster = ctl.clusterName(names.size() > 1 ? names.getFirst() : null);
         String member = names.getLast();
 
+        Operation<?> removal = ctl.openGroup(cluster, group).prepare().removeMember(member);
         if (!force
+                && !removal.isAlreadyDone()
                 && !ctl.dialogue()
                         .confirm("Remove " + member + " and drop its replication slots?")) {
             throw new CtlError.Aborted();
         }
-        OperationResult result = ctl.openGroup(cluster, group).removeMember(member);
-        if (!result.isSuccess()) {
-            throw new CtlError(result.message());
-        }
-        return report(result);
+        return report(required(removal.run()));
     }
 }

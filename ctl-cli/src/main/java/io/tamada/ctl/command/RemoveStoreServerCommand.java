@@ -1,7 +1,6 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Operation;
-import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
@@ -47,7 +46,7 @@ final class RemoveStoreServerCommand extends CtlCommand {
     protected Outcome act() {
         Operation<List<StoreServers.Server>> removal =
                 ctl.open(cluster, null).prepare().removeStoreServer(server);
-        if (!force) {
+        if (!force && !removal.isAlreadyDone()) {
             console()
                     .print(
                             StoreServersCommand.text(
@@ -56,10 +55,6 @@ final class RemoveStoreServerCommand extends CtlCommand {
                 throw new CtlError.Aborted();
             }
         }
-        OperationResult result = removal.run();
-        if (!result.isSuccess()) {
-            throw new CtlError(result.message());
-        }
-        return report(result);
+        return report(required(removal.run()));
     }
 }

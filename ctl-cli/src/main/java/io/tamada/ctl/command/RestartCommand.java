@@ -199,11 +199,7 @@ final class RestartCommand extends CtlCommand {
             return Outcome.DONE;
         }
         MemberChoice.confirm(ctl, force, "restart", "Are you sure you want to take these steps?");
-        OperationResult result = restart.run();
-        if (!result.isSuccess()) {
-            throw new CtlError(result.message());
-        }
-        return report(result);
+        return report(required(restart.run()));
     }
 
     private List<MemberStatus> narrowed(List<MemberStatus> chosen, boolean immediate) {

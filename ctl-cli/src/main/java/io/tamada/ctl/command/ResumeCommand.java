@@ -37,7 +37,8 @@ final class ResumeCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         Operation<?> resume = ctl.openGroup(cluster, group).prepare().resume(this::confirm);
-        return report(wait ? resume.run() : resume.start());
+        boolean _ = isAlreadyDone(ctl, resume);
+        return report(wait ? followed(resume.run()) : resume.start());
     }
 
     /// Scripts written for `patronictl` expect no question.

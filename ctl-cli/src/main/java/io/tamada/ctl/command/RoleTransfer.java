@@ -44,6 +44,11 @@ record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapsh
 
     /// The given or prompted candidate; null for any.
     @Nullable String candidate(@Nullable String given, @Nullable String site, boolean mayAsk) {
+        if (!ctl.asPatronictl()
+                && given != null
+                && given.equals(String.valueOf(view.leaderName()))) {
+            return given;
+        }
         if (view.candidates(null).isEmpty()) {
             throw new CtlError("No candidates found to %s to".formatted(action));
         }

@@ -107,18 +107,23 @@ final class SwitchoverCommand extends CtlCommand {
                 site != null
                         ? SwitchoverRequest.toSite(site).candidate()
                         : transfer.candidate(candidate, null, !force && !dryRun);
+        // A wrong candidate is reported before the question about the time.
+        Operation<?> now =
+                operations.switchover(transfer.view(), new SwitchoverRequest(to, null, null));
+        if (isAlreadyDone(ctl, now) && scheduled == null) {
+            return report(now.run());
+        }
         if (dryRun) {
             SwitchoverRequest request = new SwitchoverRequest(to, null, gap);
             var _ = operations.switchover(transfer.view(), request);
             return show(current, transfer.cluster().checkSwitchover(request));
         }
-        if (site == null) {
-            // A wrong candidate is reported before the question about the time.
-            var _ = operations.switchover(transfer.view(), new SwitchoverRequest(to, null, null));
-        }
         OffsetDateTime at = scheduledTime();
         Operation<?> switchover =
                 operations.switchover(transfer.view(), new SwitchoverRequest(to, at, gap));
+        if (isAlreadyDone(ctl, switchover)) {
+            return report(switchover.run());
+        }
         String name = transfer.cluster().scope();
         MemberChoice.confirm(
                 ctl,
@@ -129,6 +134,11 @@ final class SwitchoverCommand extends CtlCommand {
                                 .formatted(name, current)
                         : Prompt.SWITCHOVER_LATER.text(ctl, name, Timestamps.iso(at), current));
         return transfer.run(switchover);
+    }
+
+    @Override
+    protected int code(Outcome outcome) {
+        return dryRun && !outcome.isSuccess() ? 1 : super.code(outcome);
     }
 
     private Outcome show(MemberName leader, SwitchoverCheck check) {

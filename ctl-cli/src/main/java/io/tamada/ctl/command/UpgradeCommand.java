@@ -151,12 +151,14 @@ final class UpgradeCommand extends CtlCommand {
             return report(begun.get());
         }
         Operation<UpgradeCheck> upgrade = target.prepare().upgrade(options);
+        if (upgrade.isAlreadyDone() && !check) {
+            return report(upgrade.run());
+        }
         UpgradePlan plan = upgrade.plan().plan();
         console().print(VerdictText.text(plan.verdicts(), Colors.of(ctl.host())));
         if (!plan.isPossible()) {
-            return report(
-                    new OperationResult(
-                            Outcome.REFUSED, "The upgrade is not possible; nothing was changed"));
+            console().line("The upgrade is not possible; nothing was changed");
+            return Outcome.REFUSED;
         }
         console()
                 .line(
@@ -169,10 +171,10 @@ final class UpgradeCommand extends CtlCommand {
             return Outcome.DONE;
         }
         if (force && upgrade.plan().hasSchemaErrors() && !ignoreSchemaErrors) {
-            return report(
-                    new OperationResult(
-                            Outcome.REFUSED,
-                            "The schema has failed its trial; nothing was changed. Add --ignore-schema-errors to stop the primary and try anyway"));
+            console()
+                    .line(
+                            "The schema has failed its trial; nothing was changed. Add --ignore-schema-errors to stop the primary and try anyway");
+            return Outcome.REFUSED;
         }
 
         confirm("Clients are not served while pg_upgrade runs. Upgrade now?");

@@ -3,10 +3,12 @@ package io.tamada.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.tamada.client.Changed;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterState;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.RestartOptions;
 import io.tamada.client.RollingRestartOptions;
 import io.tamada.client.SwitchoverRequest;
@@ -65,13 +67,12 @@ class ClusterClientTest {
         List<ClusterState> seen = new CopyOnWriteArrayList<>();
         clusters.closing(client.watch(seen::add));
 
-        assertRefused(client.switchover(SwitchoverRequest.to("nobody")), "nobody does not exist");
-        assertRefused(client.failover(first), "already the leader");
-        assertRefused(
-                client.restart("nobody", RestartOptions.NOW), "its members are pg1, pg2, pg3");
-        assertRefused(client.reinitialize(first, false), "leader");
-        assertRefused(client.editConfig(Map.of("ttl", "soon")), "ttl");
-        assertRefused(client.resume(), "not paused");
+        assertRefused(client.switchover(SwitchoverRequest.to("nobody")), Reason.NO_SUCH_MEMBER);
+        assertThat(client.failover(first).reason()).isEqualTo(Reason.ALREADY_DONE);
+        assertRefused(client.restart("nobody", RestartOptions.NOW), Reason.NO_SUCH_MEMBER);
+        assertRefused(client.reinitialize(first, false), Reason.IS_LEADER);
+        assertRefused(client.editConfig(Map.of("ttl", "soon")), Reason.INVALID_CONFIG);
+        assertThat(client.resume().reason()).isEqualTo(Reason.ALREADY_DONE);
         assertThat(client.pause().outcome()).isEqualTo(Outcome.DONE);
         assertThat(client.state().paused()).isTrue();
         assertThat(client.resume().outcome()).isEqualTo(Outcome.DONE);
@@ -122,9 +123,10 @@ class ClusterClientTest {
         }
     }
 
-    private static void assertRefused(OperationResult result, String reason) {
+    private static void assertRefused(OperationResult result, Reason reason) {
         assertThat(result.outcome()).as(result.message()).isEqualTo(Outcome.REFUSED);
-        assertThat(result.message()).contains(reason);
+        assertThat(result.reason()).as(result.message()).isEqualTo(reason);
+        assertThat(result.changed()).isEqualTo(Changed.NO);
     }
 
     private static String query(DataSource pool, String sql) throws SQLException {
@@ -151,9 +153,10 @@ class ClusterClientTest {
             Path auto = broken.data().resolve("postgresql.auto.conf");
             Files.writeString(auto, "shared_preload_libraries = missing\n");
 
-            assertRefused(
-                    client.rollingRestart(RollingRestartOptions.NEEDED),
-                    "stopped at " + broken.name());
+            OperationResult stopped = client.rollingRestart(RollingRestartOptions.NEEDED);
+            assertThat(stopped.message()).contains("stopped at " + broken.name());
+            assertThat(stopped.reason()).as(stopped.message()).isEqualTo(Reason.FAILED);
+            assertThat(stopped.changed()).isEqualTo(Changed.YES);
 
             String started = restarted.startTime();
             Files.writeString(auto, "");
@@ -164,8 +167,8 @@ class ClusterClientTest {
             assertApplied(cluster, client, "70");
 
             changeMaxConnections(client, 60);
-            assertThat(client.rollingRestart(RollingRestartOptions.NEEDED).outcome())
-                    .isEqualTo(Outcome.DONE);
+            assertThat(client.rollingRestart(RollingRestartOptions.NEEDED))
+                    .matches(OperationResult::isSuccess);
             assertApplied(cluster, client, "60");
             writes.awaitMore(2);
         }

@@ -332,7 +332,6 @@ class ControlTest {
                     switchover --force --leader pg9           | Error: Member pg9 is not the leader of cluster demo
                     switchover nobody --force                 | Error: This cluster has no leader
                     reinit whole pg9 --force                  | Error: No replica among provided members
-                    remove-store-server 127.0.0.1:1 --force   | Error: 127.0.0.1:1 is not a DCS server; the servers are
                     """)
     void badInputIsOneLineAndChangesNothing(String arguments, String error) throws Exception {
         Shell.Result ran = run(arguments.strip().split(" "));

@@ -100,13 +100,9 @@ class OperationsTest {
     }
 
     private void aMemberLeavesAndJoins() throws Exception {
-        Procedure removal =
-                new Procedure("operations.md", "Remove a member")
-                        .where(
-                                "10.0.0.3:2222",
-                                String.valueOf(node(2).settings().at("raft", "self_addr")));
+        Procedure removal = new Procedure("operations.md", "Remove a member");
         removal.run("systemctl disable --now tamada", node(2));
-        removal.run("tamadactl remove-store-server 10.0.0.3:2222 --force", node(1));
+        removal.run("tamadactl remove-member demo node2 --force", node(1));
         removal.ends();
         assertThat(cluster.storeServers()).isEqualTo(2);
         node(2).start();

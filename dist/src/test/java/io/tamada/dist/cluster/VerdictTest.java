@@ -3,6 +3,7 @@ package io.tamada.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.client.ClusterClient;
+import io.tamada.client.Reason;
 import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.dist.Programs;
 import io.tamada.harness.Account;
@@ -53,8 +54,7 @@ class VerdictTest {
         assertThat(doctor.out()).contains("health: degraded", "no member can take over");
         assertThat(doctor.code()).isEqualTo(1);
 
-        assertThat(client.removeMember(standby.name()).message())
-                .contains("409", "is still a member");
+        assertThat(client.removeMember(standby.name()).reason()).isEqualTo(Reason.MEMBER_RUNNING);
         standby.stop();
         Verdicts.await(primary, State.DEGRADED, "member_missing");
         Eventually.await(
@@ -68,12 +68,12 @@ class VerdictTest {
                 .containsPattern("tamada_cluster_health\\{[^}]*} 1\\n");
 
         assertThat(cluster.ctl("remove-member", Cluster.SCOPE, standby.name(), "--force"))
-                .startsWith("Success");
+                .contains("Success");
         assertThat(client.health().missing()).isEmpty();
         Eventually.await(
                 "its slot is dropped",
                 () -> primary.query("SELECT count(*) FROM pg_replication_slots").equals("0"));
-        assertThat(client.removeMember(standby.name()).message()).contains("404");
+        assertThat(client.removeMember(standby.name()).reason()).isEqualTo(Reason.ALREADY_DONE);
     }
 
     private static void awaitClaim(Member asked, String claim, String answer) {

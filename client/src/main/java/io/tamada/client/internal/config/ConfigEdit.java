@@ -2,10 +2,10 @@ package io.tamada.client.internal.config;
 
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
-import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.Results;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
@@ -16,17 +16,25 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.settings.Refusals;
 import io.tamada.ha.upgrade.UpgradeCommands;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/// Changes the dynamic configuration with compare-and-set.
-public record ConfigEdit(ClusterDcs dcs) {
+/// Changes the dynamic configuration with compare-and-set. A concurrent change of other settings is
+/// kept.
+public record ConfigEdit(ClusterAccess access) {
+
+    /// Each further attempt means that another change has been stored.
+    private static final int WRITES_MAX = 100;
 
     /// @throws InvalidRequest if the cluster has no dynamic configuration
     public Versioned<ConfigDocument> read() {
-        Versioned<ConfigDocument> stored = dcs.read().view().config();
+        Versioned<ConfigDocument> stored = access.dcs().read().view().config();
         if (stored == null) {
-            throw new InvalidRequest("The config key does not exist in the cluster " + dcs.name());
+            throw new InvalidRequest(
+                    Reason.NOT_READY,
+                    "The config key does not exist in the cluster " + access.dcs().name());
         }
         return stored;
     }
@@ -43,13 +51,15 @@ public record ConfigEdit(ClusterDcs dcs) {
     ///
     /// @param force whether to leave the values that are for PostgreSQL, and unknown keys,
     ///   unchecked
-    public OperationResult apply(
-            ClusterAccess access, UnaryOperator<ConfigDocument> edit, boolean force) {
+    public OperationResult apply(UnaryOperator<ConfigDocument> edit, boolean force) {
         Versioned<ConfigDocument> stored = read();
-        ConfigChange change = new ConfigChange(stored.value(), edit.apply(stored.value()));
-        if (change.isEmpty()) {
-            return new OperationResult(Outcome.DONE, "Not changed");
-        }
+        return write(
+                stored,
+                ConfigChange.of(stored.value(), edit).after(),
+                change -> check(change, force));
+    }
+
+    private void check(ConfigChange change, boolean force) {
         List<String> problems = newProblems(change.before(), change.after());
         if (problems.isEmpty() && !force) {
             problems =
@@ -60,42 +70,78 @@ public record ConfigEdit(ClusterDcs dcs) {
                                     .toList();
         }
         if (!problems.isEmpty()) {
-            throw new InvalidRequest(Refusals.of(problems));
+            throw new InvalidRequest(Reason.INVALID_CONFIG, Refusals.of(problems));
         }
         new ConfigPast(access).mark();
-        return write(stored, change.after());
     }
 
+    /// Stores a change that the caller has checked.
     public OperationResult write(Versioned<ConfigDocument> stored, ConfigDocument after) {
-        String tooLarge = ConfigLimit.objection(stored.value(), after);
-        if (tooLarge != null) {
-            throw new InvalidRequest(tooLarge + "; nothing was changed");
-        }
+        return write(stored, after, _ -> {});
+    }
 
-        String empty = EmptyConfig.objection(stored.value(), after);
-        if (empty != null) {
-            throw new InvalidRequest(empty);
-        }
-        String untimely = UpgradeCommands.pauseObjection(dcs.read().view(), stored.value(), after);
-        if (untimely != null) {
-            throw new InvalidRequest(untimely);
-        }
-
-        return switch (dcs.write(new DcsEntry.Config(after), Precondition.at(stored.revision()))) {
-            case WriteResult.Applied _ ->
-                    new OperationResult(Outcome.DONE, "Configuration changed");
-            case WriteResult.Refused(String reason) ->
-                    new OperationResult(
-                            Outcome.REFUSED,
-                            stored.equals(dcs.read().view().config())
-                                    ? "The DCS rejected the configuration: " + reason
-                                    : "Config modification aborted due to concurrent changes (%s)"
-                                            .formatted(reason));
-            case WriteResult.Unknown(String problem) ->
-                    new OperationResult(
-                            Outcome.UNKNOWN,
+    /// @param check is given each version of the change before it is written, and throws to refuse
+    private OperationResult write(
+            Versioned<ConfigDocument> first, ConfigDocument after, Consumer<ConfigChange> check) {
+        ConfigChange wanted = new ConfigChange(first.value(), after);
+        Versioned<ConfigDocument> stored = first;
+        ConfigChange change = wanted;
+        List<String> conflicts = new ArrayList<>();
+        for (int attempt = 0; attempt < WRITES_MAX && conflicts.isEmpty(); attempt++) {
+            if (change.isEmpty()) {
+                return Results.already("Not changed");
+            }
+            check.accept(change);
+            requireStorable(change);
+            switch (access.dcs()
+                    .write(
+                            new DcsEntry.Config(change.after()),
+                            Precondition.at(stored.revision()))) {
+                case WriteResult.Applied _ -> {
+                    return Results.done("Configuration changed");
+                }
+                case WriteResult.Unknown(String problem) -> {
+                    return Results.unconfirmed(
                             "The DCS did not confirm the change (%s); check with 'tamadactl show-config'"
                                     .formatted(problem));
-        };
+                }
+                case WriteResult.Refused(String reason) -> {
+                    Versioned<ConfigDocument> current = read();
+                    if (current.equals(stored)) {
+                        return Results.refused(
+                                Reason.DCS_REJECTED,
+                                "The DCS rejected the configuration: " + reason);
+                    }
+                    stored = current;
+                    change = wanted.onto(current.value(), conflicts);
+                    // Two changes can each be valid, and not together.
+                    newProblems(change.before(), change.after()).stream()
+                            .filter(problem ->
+                                    !newProblems(wanted.before(), after).contains(problem))
+                            .forEach(conflicts::add);
+                }
+            }
+        }
+        return Results.refused(
+                Reason.CONFLICT,
+                "Config modification aborted due to concurrent changes"
+                        + (conflicts.isEmpty() ? "" : " (" + String.join("; ", conflicts) + ")"));
+    }
+
+    private void requireStorable(ConfigChange change) {
+        String tooLarge = ConfigLimit.objection(change.before(), change.after());
+        if (tooLarge != null) {
+            throw new InvalidRequest(Reason.INVALID_CONFIG, tooLarge + "; nothing was changed");
+        }
+        String empty = EmptyConfig.objection(change.before(), change.after());
+        if (empty != null) {
+            throw new InvalidRequest(Reason.INVALID_CONFIG, empty);
+        }
+        String untimely =
+                UpgradeCommands.pauseObjection(
+                        access.dcs().read().view(), change.before(), change.after());
+        if (untimely != null) {
+            throw new InvalidRequest(Reason.NOT_READY, untimely);
+        }
     }
 }

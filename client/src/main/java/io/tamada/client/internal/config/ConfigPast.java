@@ -2,16 +2,20 @@ package io.tamada.client.internal.config;
 
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.ConfigRevision;
+import io.tamada.client.Reason;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.MemberApi;
+import io.tamada.client.internal.Refusal;
 import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +41,7 @@ public record ConfigPast(ClusterAccess access) {
     /// Has every member record the present configuration. Changes in quick succession would
     /// otherwise be seen as one.
     void mark() {
-        var _ = recollections();
+        var _ = histories();
     }
 
     /// @throws InvalidRequest if no member keeps a history
@@ -61,6 +65,9 @@ public record ConfigPast(ClusterAccess access) {
         if (!(MemberReplies.json(reply) instanceof Map<?, ?> root)) {
             throw new InvalidRequest(
                     reply.statusOrZero() == 404
+                            ? Reason.INVALID_REQUEST
+                            : Refusal.of(reply, "").reason(),
+                    reply.statusOrZero() == 404
                             ? "Cannot undo %d of the changes: the members remember %d"
                                     .formatted(steps, best.revisions().size() - 1)
                             : "Could not get the earlier configuration from %s: %s"
@@ -70,6 +77,7 @@ public record ConfigPast(ClusterAccess access) {
         if (ClusterSettings.of(previous).isStandbyCluster()
                 != ClusterSettings.of(current).isStandbyCluster()) {
             throw new InvalidRequest(
+                    Reason.INVALID_REQUEST,
                     "The earlier configuration would promote or demote the whole cluster; use promote-cluster or demote-cluster for that");
         }
         return previous;
@@ -78,12 +86,14 @@ public record ConfigPast(ClusterAccess access) {
     /// A member that was down has missed changes, and a new one knows few. So this is the longest
     /// history among those that have the most recent previous configuration.
     private Recollection best() {
-        List<Recollection> all = recollections();
+        Map<MemberStatus, RestReply> replies = histories();
+        List<Recollection> all = recollections(replies);
         Recollection recent =
                 all.stream()
                         .max(Comparator.comparing(Recollection::previousTime))
                         .orElseThrow(() ->
                                 new InvalidRequest(
+                                        whyNone(replies.values()),
                                         "No member has returned a history of the configuration; Patroni members and earlier releases keep none"));
         return all.stream()
                 .filter(one -> one.lastChange().equals(recent.lastChange()))
@@ -91,13 +101,25 @@ public record ConfigPast(ClusterAccess access) {
                 .orElse(recent);
     }
 
-    private List<Recollection> recollections() {
+    private static Reason whyNone(Collection<RestReply> replies) {
+        if (replies.stream().anyMatch(reply -> Refusal.code(reply) == ErrorCode.ACCESS_DENIED)) {
+            return Reason.ACCESS_DENIED;
+        }
+        return replies.stream().allMatch(RestReply.Answered.class::isInstance)
+                ? Reason.UNSUPPORTED
+                : Reason.UNREACHABLE;
+    }
+
+    private Map<MemberStatus, RestReply> histories() {
+        return MemberReplies.of(
+                access.dcs().read().members(),
+                m -> access.api().call(m, "GET", "config-history", null, TIMEOUT));
+    }
+
+    private static List<Recollection> recollections(Map<MemberStatus, RestReply> replies) {
         List<Recollection> all = new ArrayList<>();
-        MemberReplies.of(
-                        access.dcs().read().members(),
-                        m -> access.api().call(m, "GET", "config-history", null, TIMEOUT))
-                .forEach((member, reply) ->
-                        all.add(new Recollection(member, revisions(MemberReplies.json(reply)))));
+        replies.forEach((member, reply) ->
+                all.add(new Recollection(member, revisions(MemberReplies.json(reply)))));
         all.removeIf(one -> one.revisions().isEmpty());
         return all;
     }

@@ -2,6 +2,7 @@ package io.tamada.client.internal.config;
 
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.ConfigCheck;
+import io.tamada.client.Reason;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.GroupView;
@@ -55,8 +56,14 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
     public ConfigCheck admittedEverywhere() {
         List<String> denials = new ArrayList<>();
         ConfigCheck check = everywhere(denials);
+        if (access.dcs().limit().hasPassed()) {
+            throw new InvalidRequest(
+                    Reason.TIMED_OUT,
+                    "Nothing was changed, because the members did not try the configuration in time");
+        }
         if (!denials.isEmpty()) {
             throw new InvalidRequest(
+                    Reason.ACCESS_DENIED,
                     "Nothing was changed, because the configuration could not be tried (%s); %s"
                             .formatted(String.join("; ", denials), CREDENTIALS));
         }

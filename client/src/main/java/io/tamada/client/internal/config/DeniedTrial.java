@@ -26,7 +26,7 @@ final class DeniedTrial {
         if (member.software() == null) {
             return false;
         }
-        if (replies.get(member) instanceof RestReply.Answered(int status, _)) {
+        if (replies.get(member) instanceof RestReply.Answered(int status, _, _)) {
             return DENIALS.contains(status);
         }
         // A server that rejects a certificate may only close the connection. That is taken for a

@@ -30,7 +30,7 @@ final class MemberReplies {
     /// Returns null unless the member has answered with success and JSON.
     static @Nullable Object json(RestReply reply) {
         try {
-            return reply instanceof RestReply.Answered(int status, String body) && status == 200
+            return reply instanceof RestReply.Answered(int status, String body, _) && status == 200
                     ? Json.parse(body)
                     : null;
         } catch (JsonException e) {

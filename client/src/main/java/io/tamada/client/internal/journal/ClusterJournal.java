@@ -71,7 +71,7 @@ public record ClusterJournal(
     /// Returns the reason if the reply contains no journal, otherwise null.
     private static @Nullable String addRecords(
             MemberStatus member, RestReply reply, List<JournalRecord> records) {
-        if (!(reply instanceof RestReply.Answered(int status, String body))) {
+        if (!(reply instanceof RestReply.Answered(int status, String body, _))) {
             return reply.details();
         }
         if (status != 200) {

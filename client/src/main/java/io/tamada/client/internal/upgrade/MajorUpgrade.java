@@ -1,8 +1,10 @@
 package io.tamada.client.internal.upgrade;
 
+import io.tamada.client.Changed;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.UpgradeOptions;
 import io.tamada.client.UpgradePlan;
 import io.tamada.client.UpgradeStatus;
@@ -10,6 +12,7 @@ import io.tamada.client.Verdict;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.RestReply;
+import io.tamada.client.internal.Results;
 import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
@@ -103,6 +106,7 @@ public final class MajorUpgrade {
         UpgradePlanner checked = Objects.requireNonNull(planner);
         if (!checked.summary().isPossible()) {
             throw new InvalidRequest(
+                    Reason.INVALID_STATE,
                     checked.summary().verdicts().stream()
                             .filter(Verdict::isProblem)
                             .map(each -> each.about() + ": " + each.says())
@@ -112,11 +116,13 @@ public final class MajorUpgrade {
         GroupView now = access.dcs().read();
         if (!checked.describes(now)) {
             throw new InvalidRequest(
+                    Reason.CONFLICT,
                     "The cluster has changed since the check; run the command again");
         }
+        Changed changed = Changed.NO;
         OptionalLong locks = checked.locks();
         if (locks.isPresent()) {
-            ConfigEdit edit = new ConfigEdit(access.dcs());
+            ConfigEdit edit = new ConfigEdit(access);
             Versioned<ConfigDocument> stored = edit.read();
             ConfigDocument patch =
                     ConfigDocument.of(
@@ -129,25 +135,28 @@ public final class MajorUpgrade {
             if (raised.outcome() != Outcome.DONE) {
                 return raised;
             }
+            changed = raised.changed();
         }
 
         UpgradeRecord record = UpgradeRecord.of(checked.plan(ID.format(access.time().wall())));
         return switch (access.dcs()
                 .write(UpgradeCodec.encode(record), UpgradeCodec.unchanged(now.view()))) {
             case WriteResult.Applied _ ->
-                    new UpgradeWatch(access, record.plan().id())
-                            .await(Phase.UPGRADED, Phase.FINISHED);
+                    Results.after(
+                            Changed.YES,
+                            new UpgradeWatch(access, record.plan().id())
+                                    .await(Phase.UPGRADED, Phase.FINISHED));
             case WriteResult.Refused(String reason) ->
-                    new OperationResult(
-                            Outcome.REFUSED,
+                    Results.failed(
+                            Reason.CONFLICT,
+                            changed,
                             "The DCS refused the record of the upgrade: " + reason);
             case WriteResult.Unknown(String problem) -> unknown(problem);
         };
     }
 
     private static OperationResult unknown(String problem) {
-        return new OperationResult(
-                Outcome.UNKNOWN,
+        return Results.unconfirmed(
                 "The DCS did not respond (" + problem + "); see tamadactl upgrade --status");
     }
 
@@ -220,6 +229,7 @@ public final class MajorUpgrade {
                     UpgradeRecord next = rolledBack(group, record);
                     if (!discardWrites && !next.isLossless() && !next.equals(record)) {
                         throw new InvalidRequest(
+                                Reason.INVALID_STATE,
                                 "The new primary has started, so a rollback discards what has been written since");
                     }
                     return next;
@@ -233,7 +243,8 @@ public final class MajorUpgrade {
     private static UpgradeRecord accepted(UpgradeCommands.Result result) {
         return switch (result) {
             case UpgradeCommands.Accepted(UpgradeRecord next) -> next;
-            case UpgradeCommands.Refused(String reason) -> throw new InvalidRequest(reason);
+            case UpgradeCommands.Refused(String reason) ->
+                    throw new InvalidRequest(Reason.INVALID_STATE, reason);
         };
     }
 
@@ -281,7 +292,7 @@ public final class MajorUpgrade {
     private static Map<String, @Nullable Object> facts(ClusterAccess access, MemberStatus member) {
         try {
             return access.api().get(member, "upgrade")
-                                    instanceof RestReply.Answered(int status, String body)
+                                    instanceof RestReply.Answered(int status, String body, _)
                             && status == 200
                     ? Json.parseObject(body)
                     : Map.of();
@@ -325,6 +336,7 @@ public final class MajorUpgrade {
                 && facts(access, held).get("free_bytes") instanceof Long free
                 && free < needed) {
             throw new InvalidRequest(
+                    Reason.INVALID_STATE,
                     "%s must be cloned, which needs %s beside its old data, but %s are free. Free some space; or stop its agent, run --finish, and move its data away before you start it"
                             .formatted(name, Sizes.text(needed), Sizes.text(free)));
         }
@@ -333,7 +345,7 @@ public final class MajorUpgrade {
     private static UpgradeRecord record(GroupView group) {
         UpgradeRecord record = UpgradeCodec.decode(group.view());
         if (record == null) {
-            throw new InvalidRequest("This cluster has no major upgrade");
+            throw new InvalidRequest(Reason.INVALID_STATE, "This cluster has no major upgrade");
         }
         return record;
     }
@@ -356,11 +368,13 @@ public final class MajorUpgrade {
                 return unknown(problem);
             }
             if (!(result instanceof WriteResult.Refused)) {
-                return new UpgradeWatch(access, next.plan().id()).await(wanted);
+                return Results.after(
+                        result == null ? Changed.NO : Changed.YES,
+                        new UpgradeWatch(access, next.plan().id()).await(wanted));
             }
         }
-        return new OperationResult(
-                Outcome.REFUSED, "The DCS keeps refusing the record of the upgrade");
+        return Results.refused(
+                Reason.DCS_REJECTED, "The DCS keeps refusing the record of the upgrade");
     }
 
     /// Returns what an upgrade has left for the operator to do, for `doctor`.

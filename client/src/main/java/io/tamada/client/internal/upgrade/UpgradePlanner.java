@@ -118,7 +118,8 @@ final class UpgradePlanner {
             problem(name, "it runs Patroni", "replace it with Tamada first, or " + MANUALLY);
         } else if (reply.statusOrZero() == 404 || reply.statusOrZero() == 501) {
             problem(name, "its agent does not support this command", "upgrade the agent first");
-        } else if (reply instanceof RestReply.Answered(int status, String body) && status == 200) {
+        } else if (reply instanceof RestReply.Answered(int status, String body, _)
+                && status == 200) {
             try {
                 MemberCheck check = MemberCheck.parse(ConfigDocument.of(Json.parseObject(body)));
                 checks.put(name, check);

@@ -1,9 +1,11 @@
 package io.tamada.client.internal.upgrade;
 
+import io.tamada.client.Changed;
 import io.tamada.client.ClientException;
 import io.tamada.client.OperationResult;
-import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.Results;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
@@ -35,11 +37,13 @@ final class UpgradeWatch {
     private final ClusterAccess access;
     private final String id;
     private final Map<String, String> shown = new HashMap<>();
+    private boolean hasWaited;
     private @Nullable Phase phase;
     private @Nullable Deadline troubled;
     private OperationResult result =
-            new OperationResult(
-                    Outcome.UNKNOWN,
+            Results.unknown(
+                    Reason.TIMED_OUT,
+                    Changed.MAYBE,
                     "The agents have not finished yet; see tamadactl upgrade --status");
 
     UpgradeWatch(ClusterAccess access, String id) {
@@ -47,6 +51,8 @@ final class UpgradeWatch {
         this.id = id;
     }
 
+    /// Reports an upgrade that has ended before the wait as already done.
+    ///
     /// @param wanted the phases that are a success
     OperationResult await(Phase... wanted) {
         boolean _ =
@@ -68,19 +74,22 @@ final class UpgradeWatch {
         UpgradeRecord record = UpgradeCodec.decode(view);
         if (record == null || !record.plan().id().equals(id)) {
             result =
-                    new OperationResult(
-                            Outcome.UNKNOWN,
+                    Results.unknown(
+                            Reason.INVALID_STATE,
+                            Changed.MAYBE,
                             "The record of the upgrade has been replaced or deleted");
             return true;
         }
         show(record);
         if (isSettled(record, view)) {
+            String text = conclusion(record);
             result =
-                    new OperationResult(
-                            wanted.contains(record.phase()) ? Outcome.DONE : Outcome.REFUSED,
-                            conclusion(record));
+                    !wanted.contains(record.phase())
+                            ? Results.failed(Reason.FAILED, Changed.YES, text)
+                            : hasWaited ? Results.done(text) : Results.already(text);
             return true;
         }
+        hasWaited = true;
         if (view.config() != null && ClusterSettings.of(view.config().value()).paused()) {
             return givesUp("the cluster is paused; run tamadactl resume");
         }
@@ -110,8 +119,9 @@ final class UpgradeWatch {
             return false;
         }
         result =
-                new OperationResult(
-                        Outcome.UNKNOWN,
+                Results.unknown(
+                        Reason.TIMED_OUT,
+                        Changed.MAYBE,
                         "The agents make no progress ("
                                 + trouble
                                 + "). They continue by themselves; see tamadactl upgrade --status");

@@ -11,6 +11,7 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.internal.Values;
@@ -175,8 +176,12 @@ public final class HealthReasons {
                     name,
                     UNREACHABLE,
                     "the REST API is unreachable: " + report.problem(),
-                    "check that its agent is up, and check restapi.connect_address and its firewall"
-                            + advice.ifCutOff(name));
+                    // An agent publishes this state last when it is shut down.
+                    member.state().equals(PostgresState.STOPPED.text())
+                            ? "it was stopped; start its agent; only if it is gone for good, remove it: "
+                                    + advice.command("remove-member", name.value())
+                            : "check that its agent is up, and check restapi.connect_address and its firewall"
+                                    + advice.ifCutOff(name));
         } else if (!HealthFacts.isRunning(report)) {
             // The standby that an upgrade holds back is stopped on purpose.
             if (facts.alarms(member).stream()
@@ -255,7 +260,7 @@ public final class HealthReasons {
                 null,
                 VOTER_LOST,
                 "DCS server " + voter.address() + " is unreachable",
-                "start it, or check its firewall; only if it is gone for good, remove it: tamadactl remove-store-server "
+                "start it, or check its firewall if it runs; only if it is gone for good, remove it: tamadactl remove-store-server "
                         + Values.shellWord(voter.address())
                         + " "
                         + Values.shellWord(facts.cluster()));

@@ -1,0 +1,74 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Reason;
+import io.tamada.client.Sleeper;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The time that one call of the client may take. It shortens every request and wait of that call,
+/// and nothing is sent after it has passed. So what was cut short cannot be taken for a member that
+/// is down, and lead to a change.
+public final class CallLimit {
+
+    static final String PASSED = "the timeout of the call has passed";
+
+    /// Longer than any call, and short enough to be counted in nanoseconds.
+    private static final Duration UNLIMITED = Duration.ofDays(36_500);
+
+    private static final Set<Reason> CUT_SHORT =
+            EnumSet.of(Reason.UNREACHABLE, Reason.DCS_UNAVAILABLE, Reason.NOT_READY);
+
+    private final TimeSource time;
+    private final Duration timeout;
+    private volatile Deadline end;
+
+    /// @param timeout null for none
+    CallLimit(TimeSource time, @Nullable Duration timeout) {
+        this.time = time;
+        this.timeout = timeout == null || timeout.compareTo(UNLIMITED) > 0 ? UNLIMITED : timeout;
+        end = Deadline.after(time, this.timeout);
+    }
+
+    /// Begins the next call of an operation that has several.
+    public void restart() {
+        end = Deadline.after(time, timeout);
+    }
+
+    public boolean hasPassed() {
+        return end.hasPassed();
+    }
+
+    /// A request or wait that the timeout has cut short says nothing about the cluster.
+    public OperationResult judge(OperationResult result) {
+        return hasPassed() && CUT_SHORT.contains(result.reason())
+                ? new OperationResult(
+                        result.outcome(),
+                        Reason.TIMED_OUT,
+                        result.changed(),
+                        result.isRetriable(),
+                        result.message())
+                : result;
+    }
+
+    /// Returns this length, or the time that is left if that is less.
+    Duration cap(Duration length) {
+        Duration left = end.remaining();
+        return length.compareTo(left) < 0 ? length : left;
+    }
+
+    public MemberApi on(MemberApi api) {
+        return (member, method, path, body, usual) ->
+                hasPassed()
+                        ? new RestReply.Unreachable(PASSED)
+                        : api.call(member, method, path, body, cap(usual));
+    }
+
+    Sleeper on(Sleeper sleeper) {
+        return (length, woken) -> sleeper.sleep(cap(length), woken) && !hasPassed();
+    }
+}

@@ -1,0 +1,257 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.Changed;
+import io.tamada.client.ClientException.InvalidRequest;
+import io.tamada.client.ClientException.Unavailable;
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
+import io.tamada.client.internal.RemovalPlan.Refuse;
+import io.tamada.client.internal.RemovalPlan.Wait;
+import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.time.Deadline;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the steps of a [RemovalPlan] until the member is gone.
+public final class MemberRemoval {
+
+    private static final Duration POLL = Duration.ofMillis(500);
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(1);
+
+    /// The default `wal_sender_timeout`, for which the leader still lists a host that is lost.
+    private static final Duration SLACK = Duration.ofMinutes(1);
+
+    private final ClusterAccess access;
+    private final MemberName name;
+    private final Deadline settling;
+    private final Set<String> announced = new LinkedHashSet<>();
+    private final Set<String> removedVoters = new LinkedHashSet<>();
+    private @Nullable MemberStatus lastKey;
+    private Changed changed = Changed.NO;
+
+    /// The result if the removal ends now.
+    private OperationResult result = Results.observed("");
+
+    /// @throws InvalidRequest if no member can have this name
+    public MemberRemoval(ClusterAccess access, String name) {
+        if (name.isBlank() || name.equals(MemberName.RESERVED)) {
+            throw new InvalidRequest(
+                    Reason.INVALID_REQUEST, "'" + name + "' is not the name of a member");
+        }
+        this.access = access;
+        this.name = MemberName.of(name);
+        settling = Deadline.after(access.time(), StoreServerRemoval.UNREACHABLE_TIMEOUT);
+    }
+
+    /// Returns a message if nothing is left of the member, and otherwise null.
+    ///
+    /// @throws InvalidRequest if no wait would make the removal possible
+    public @Nullable String validate(GroupView view) {
+        if (!view.exists()) {
+            throw new InvalidRequest(
+                    Reason.INVALID_STATE,
+                    "Cluster '%s' does not exist in the DCS; check the cluster name and the namespace"
+                            .formatted(access.dcs().name()));
+        }
+        RemovalPlan plan = observe(view);
+        RemovalPlan.Step first = plan.next();
+        if (first instanceof RemovalPlan.Finished) {
+            return "%s is not a member of cluster %s; its members are %s%s"
+                    .formatted(
+                            name,
+                            access.dcs().name(),
+                            ClusterAccess.names(view.members()),
+                            advice(plan));
+        }
+        // The leader is asked last. Its refusal of the password must come before anything is
+        // changed, and before the advice to stop the member. A request without a name has no
+        // effect.
+        MemberStatus leader = view.leader();
+        if (leader != null && leader.software() != null) {
+            RestReply trial = release(leader, "", MemberApi.SHORT);
+            if (Refusal.code(trial) == ErrorCode.ACCESS_DENIED) {
+                throw new InvalidRequest(Reason.ACCESS_DENIED, failure(leader, trial));
+            }
+        }
+        if (first instanceof Refuse(Reason reason, String message)) {
+            throw new InvalidRequest(reason, message);
+        }
+        return null;
+    }
+
+    /// Consul lets a key expire after up to twice its time.
+    public OperationResult run(ClusterSettings settings) {
+        Duration timeout =
+                settings.timings()
+                        .ttl()
+                        .plus(settings.timings().loopWait())
+                        .multipliedBy(2)
+                        .plus(SLACK);
+        boolean ended = access.await("Removing " + name, timeout, POLL, this::advance);
+        if (!ended && access.dcs().limit().hasPassed()) {
+            String step =
+                    announced.isEmpty()
+                            ? ""
+                            : ", waiting until " + List.copyOf(announced).getLast();
+            return Results.of(
+                    changed == Changed.MAYBE ? Outcome.UNKNOWN : Outcome.REFUSED,
+                    Reason.TIMED_OUT,
+                    changed,
+                    "The removal of "
+                            + name
+                            + " ran out of time"
+                            + step
+                            + "; repeat it to continue");
+        }
+        return Results.after(changed, result);
+    }
+
+    /// @return whether the removal has ended
+    private boolean advance() {
+        try {
+            return take(observe(access.dcs().read()));
+        } catch (Unavailable e) {
+            result = Results.refused(Reason.DCS_UNAVAILABLE, Errors.text(e));
+        } catch (InvalidRequest e) {
+            result = Results.refused(e);
+        }
+        return false;
+    }
+
+    private boolean take(RemovalPlan plan) {
+        switch (plan.next()) {
+            case Refuse(Reason reason, String message) -> {
+                result = Results.refused(reason, message);
+                return true;
+            }
+            case RemovalPlan.Finished() -> {
+                result =
+                        Results.done(
+                                "Success: "
+                                        + name
+                                        + " was removed, and its replication slots will be dropped"
+                                        + advice(plan));
+                return true;
+            }
+            case Wait wait -> waitFor(wait);
+            case RemovalPlan.RemoveVoter(String address) -> {
+                if (sent(access.dcs().removeStoreServer(address))) {
+                    removedVoters.add(address);
+                }
+            }
+            // The key also expires by itself, so the client need not be allowed to delete it.
+            case RemovalPlan.DeleteKey(MemberName member) -> {
+                if (!sent(access.dcs().deleteMember(member))) {
+                    waitFor(plan.keyExpiry());
+                }
+            }
+            case RemovalPlan.ReleaseSlots(MemberStatus leader) -> {
+                return releaseSlots(leader);
+            }
+        }
+        return false;
+    }
+
+    private void waitFor(Wait wait) {
+        if (announced.add(wait.until())) {
+            access.progress().step("Waiting until " + wait.until());
+        }
+        result = Results.refused(wait.otherwise().reason(), wait.otherwise().message());
+    }
+
+    /// @return false if the DCS has refused the write
+    private boolean sent(WriteResult write) {
+        note(
+                switch (write) {
+                    case WriteResult.Applied _ -> goesOn();
+                    case WriteResult.Refused(String reason) ->
+                            Results.refused(
+                                    Reason.DCS_REJECTED, "The DCS rejected the request: " + reason);
+                    case WriteResult.Unknown(String problem) ->
+                            Results.unconfirmed("The DCS did not confirm the change: " + problem);
+                });
+        return !(write instanceof WriteResult.Refused);
+    }
+
+    /// The leader may not have seen yet what this client has, so most refusals are tried again.
+    private boolean releaseSlots(MemberStatus leader) {
+        RestReply reply = release(leader, name.value(), RELEASE_TIMEOUT);
+        int status = reply.statusOrZero();
+        if (status == 404 || status == 409) {
+            note(Results.refused(Reason.NOT_READY, failure(leader, reply)));
+            return false;
+        }
+        note(status == 200 ? goesOn() : Refusal.of(reply, failure(leader, reply)));
+        return !result.reason().isTransient();
+    }
+
+    private OperationResult goesOn() {
+        return Results.unknown(
+                Reason.TIMED_OUT,
+                Changed.YES,
+                "The removal of " + name + " is not complete; repeat it to continue");
+    }
+
+    private void note(OperationResult step) {
+        result = Results.after(changed, step);
+        changed = result.changed();
+    }
+
+    private RestReply release(MemberStatus leader, String member, Duration timeout) {
+        return access.api()
+                .call(leader, "POST", "remove-member", Map.of("member", member), timeout);
+    }
+
+    private String failure(MemberStatus leader, RestReply reply) {
+        return "Failed: removal of %s by the leader %s (%s)"
+                .formatted(name, leader.name(), reply.details());
+    }
+
+    private RemovalPlan observe(GroupView view) {
+        MemberStatus key = RemovalPlan.key(view, name);
+        MemberStatus leader = view.leader();
+        if (key != null) {
+            lastKey = key;
+        }
+        boolean embedded = access.dcs().isEmbedded();
+        return new RemovalPlan(
+                name,
+                view,
+                key == null ? null : status(key),
+                leader == null ? null : status(leader).report(),
+                embedded ? access.dcs().storeServers() : List.of(),
+                embedded ? access.dcs().serverOwners() : Map.of(),
+                lastKey,
+                settling.hasPassed());
+    }
+
+    private RestReply status(MemberStatus member) {
+        return access.api().getAll(List.of(member), "patroni", ASK_TIMEOUT).getFirst();
+    }
+
+    private String advice(RemovalPlan plan) {
+        return removedVoters.stream()
+                        .map(voter ->
+                                "\nIts DCS voter was removed too; take "
+                                        + voter
+                                        + " out of the other members' configuration")
+                        .collect(Collectors.joining())
+                + plan.unexplainedVoters().stream()
+                        .map(voter ->
+                                "\nThe DCS voter %s is unreachable, and no member is known to run it. If it is gone for good: tamadactl remove-store-server %s"
+                                        .formatted(voter, voter))
+                        .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,297 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.Reason;
+import io.tamada.client.ServerAddress;
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.dcs.StoreServers.Server;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.FailsafeMode;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.internal.SlotNames;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Decides the next step in the removal of a member. Has no side effects.
+///
+/// Every step follows from what is left of the member, so a removal can be repeated at any point.
+/// Nothing is changed until the member is known to be down and no commit depends on it. The slots
+/// go last, because only their loss cannot be undone.
+///
+/// @param name the member's, or that of its slot
+/// @param agent the response of its agent; null if it has no key
+/// @param ofLeader the leader's status; null without a leader
+/// @param voters those of an embedded DCS; empty for another DCS
+/// @param owners the member that runs each voter, by address; release 0.6.0 does not record it
+/// @param lastKey the member's key as this removal has last seen it; null if it never has
+/// @param settled whether a voter that stopped before the removal is reported as unreachable by now
+record RemovalPlan(
+        MemberName name,
+        GroupView view,
+        @Nullable RestReply agent,
+        @Nullable MemberReport ofLeader,
+        List<Server> voters,
+        Map<String, String> owners,
+        @Nullable MemberStatus lastKey,
+        boolean settled) {
+
+    sealed interface Step {}
+
+    record Refuse(Reason reason, String message) implements Step {}
+
+    /// @param until completes "Waiting until"
+    /// @param otherwise the result if it never happens
+    record Wait(String until, Refuse otherwise) implements Step {}
+
+    record RemoveVoter(String address) implements Step {}
+
+    record DeleteKey(MemberName member) implements Step {}
+
+    record ReleaseSlots(MemberStatus leader) implements Step {}
+
+    record Finished() implements Step {}
+
+    /// Returns the key of the member with this name, or with the same slot.
+    static @Nullable MemberStatus key(GroupView view, MemberName name) {
+        MemberStatus exact = view.view().member(name);
+        return exact != null
+                ? exact
+                : view.members().stream()
+                        .filter(m -> same(m.name(), name))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    private static boolean same(@Nullable MemberName one, MemberName other) {
+        return one != null && SlotNames.of(one).equals(SlotNames.of(other));
+    }
+
+    Step next() {
+        MemberStatus key = key(view, name);
+        if (agent instanceof RestReply.Answered) {
+            return running();
+        }
+        if (view.settings().permanentSlots().get(SlotNames.of(name))
+                instanceof SlotDefinition.Physical) {
+            return new Refuse(
+                    Reason.INVALID_STATE,
+                    "%s has a permanent slot; delete slots.%s from the dynamic configuration"
+                            .formatted(name, SlotNames.of(name)));
+        }
+        if (same(view.leaderName(), name)) {
+            return new Wait(name + " has lost the leader key", running());
+        }
+        List<Server> own = ownVoters();
+        if (key == null && !isInSync() && !isInFailsafeList() && !hasSlots() && own.isEmpty()) {
+            return new Finished();
+        }
+        MemberStatus leader = view.leader();
+        if (leader == null || ofLeader == null) {
+            return new Wait(
+                    "the cluster has a leader",
+                    new Refuse(
+                            Reason.NO_LEADER,
+                            "The cluster has no leader, and "
+                                    + name
+                                    + " may have commits that no other member has"));
+        }
+        if (leader.software() == null && hasSlots()) {
+            return new Refuse(
+                    Reason.UNSUPPORTED,
+                    "The leader %s runs Patroni, which removes a member only after member_slots_ttl"
+                            .formatted(leader.name()));
+        }
+        Step obstacle = obstacle(key, leader, ofLeader, own);
+        if (obstacle != null) {
+            return obstacle;
+        }
+        if (!own.isEmpty()) {
+            return new RemoveVoter(own.getFirst().address());
+        }
+        if (key != null) {
+            return new DeleteKey(key.name());
+        }
+        if (isInFailsafeList()) {
+            return new Wait(
+                    name + " has left the failsafe list",
+                    stillListed(Reason.NOT_READY, "in the failsafe list"));
+        }
+        return hasSlots() ? new ReleaseSlots(leader) : new Finished();
+    }
+
+    /// Returns null if the member is known to be down, and no commit depends on it.
+    private @Nullable Step obstacle(
+            @Nullable MemberStatus key,
+            MemberStatus leader,
+            MemberReport report,
+            List<Server> own) {
+        if (isLastSynchronousStandby()) {
+            return neededForCommits();
+        }
+        // A member that this client cannot reach may be well. Only its own last word, or the expiry
+        // of its key, proves otherwise.
+        if (key != null
+                && !(key.state().equals(PostgresState.STOPPED.text())
+                        && agent instanceof RestReply.Unreachable)) {
+            return keyExpiry();
+        }
+        if (report.problem() != null) {
+            return new Wait(
+                    "the leader responds",
+                    new Refuse(
+                            Reason.UNREACHABLE,
+                            "The leader %s is unreachable: %s"
+                                    .formatted(leader.name(), report.problem())));
+        }
+        if (report.sendsTo(lastKey == null ? name : lastKey.name())) {
+            return new Wait(
+                    name + " no longer streams from the leader",
+                    new Refuse(
+                            Reason.MEMBER_RUNNING,
+                            "PostgreSQL on " + name + " still streams from the leader; stop it"));
+        }
+        if (own.stream().anyMatch(Server::heard) || (!settled && unclaimedOnItsHost().size() > 1)) {
+            return new Wait(
+                    "the DCS reports the voter of " + name + " as unreachable",
+                    new Refuse(
+                            Reason.MEMBER_RUNNING,
+                            "The DCS voter of " + name + " still runs; stop its agent"));
+        }
+        return isInSync()
+                ? new Wait(
+                        name + " is no longer a synchronous standby",
+                        stillListed(Reason.MEMBER_NEEDED, "a synchronous standby"))
+                : null;
+    }
+
+    Wait keyExpiry() {
+        return new Wait(
+                "the key of " + name + " has expired",
+                new Refuse(
+                        Reason.MEMBER_RUNNING,
+                        name
+                                + " still has its key in the DCS; stop its agent, or delete its pod if it has one"));
+    }
+
+    /// Advises to stop the member only if the cluster can do without it.
+    private Refuse running() {
+        if (same(view.leaderName(), name)) {
+            return new Refuse(Reason.IS_LEADER, name + " is the leader; switch over first");
+        }
+        if (isLastSynchronousStandby()) {
+            return neededForCommits();
+        }
+        long left = voters.stream().filter(Server::heard).count() - 1;
+        if (ownVoters().stream().anyMatch(Server::heard) && left <= voters.size() / 2) {
+            return new Refuse(
+                    Reason.MEMBER_NEEDED,
+                    "Do not stop %s: the embedded DCS would lose its majority, with %d of %d voters left; start or add a voter first"
+                            .formatted(name, left, voters.size()));
+        }
+        return new Refuse(
+                Reason.MEMBER_RUNNING,
+                name + " is still running; stop its agent and its PostgreSQL first");
+    }
+
+    private Refuse neededForCommits() {
+        return new Refuse(
+                Reason.MEMBER_NEEDED,
+                "No commit is acknowledged without %s, the last standby that can be synchronous; add a standby, or turn off synchronous_mode_strict"
+                        .formatted(name));
+    }
+
+    private Refuse stillListed(Reason reason, String what) {
+        return view.settings().paused()
+                ? new Refuse(
+                        Reason.PAUSED,
+                        name + " stays " + what + " while the cluster is paused; resume it")
+                : new Refuse(
+                        reason,
+                        name
+                                + " is still "
+                                + what
+                                + "; check the other members with 'tamadactl list'");
+    }
+
+    private boolean isLastSynchronousStandby() {
+        return view.settings().replication().isStrict()
+                && isInSync()
+                && view.members().stream()
+                        .noneMatch(m ->
+                                !same(m.name(), name) && !view.isLeader(m) && !m.tags().noSync());
+    }
+
+    private boolean isInSync() {
+        SyncState sync = view.view().sync().value();
+        return view.settings().replication().isSynchronous()
+                && (same(sync.leader(), name)
+                        || sync.standbys().stream().anyMatch(each -> same(each, name)));
+    }
+
+    /// Nobody maintains the list while failsafe mode is off.
+    private boolean isInFailsafeList() {
+        FailsafeList list = view.view().failsafe().value();
+        return (view.settings().failsafe() != FailsafeMode.OFF || list.needsVotes())
+                && list.members().keySet().stream().anyMatch(each -> same(each, name));
+    }
+
+    private boolean hasSlots() {
+        return view.view().status().retainSlots().contains(SlotNames.of(name));
+    }
+
+    /// A voter that runs although the member's key is gone belongs to another program now, such as
+    /// a standalone voter on the same address.
+    private List<Server> ownVoters() {
+        List<Server> claimed =
+                voters.stream()
+                        .filter(voter -> {
+                            String owner = owners.getOrDefault(voter.address(), "");
+                            return !owner.isEmpty() && same(MemberName.of(owner), name);
+                        })
+                        .toList();
+        List<Server> own = claimed.isEmpty() ? onlyOneOnItsHost() : claimed;
+        return settled && key(view, name) == null
+                ? own.stream().filter(voter -> !voter.heard()).toList()
+                : own;
+    }
+
+    private List<Server> onlyOneOnItsHost() {
+        List<Server> all = unclaimedOnItsHost();
+        List<Server> fitting =
+                all.size() > 1 && settled
+                        ? all.stream().filter(voter -> !voter.heard()).toList()
+                        : all;
+        return fitting.size() == 1 ? fitting : List.of();
+    }
+
+    /// The voters that a member of release 0.6.0 may run.
+    private List<Server> unclaimedOnItsHost() {
+        ServerAddress address = lastKey == null ? null : ServerAddress.of(lastKey.connUrl());
+        if (address == null
+                || owners.containsValue(Objects.requireNonNull(lastKey).name().value())) {
+            return List.of();
+        }
+        return voters.stream()
+                .filter(voter ->
+                        !owners.containsKey(voter.address())
+                                && host(voter.address()).equals(host(address.toString())))
+                .toList();
+    }
+
+    private static String host(String address) {
+        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+    }
+
+    /// Returns the unreachable voters that are not known to belong to any member.
+    List<String> unexplainedVoters() {
+        return voters.stream()
+                .filter(voter -> !voter.heard() && !owners.containsKey(voter.address()))
+                .map(Server::address)
+                .toList();
+    }
+}
