@@ -8,7 +8,7 @@
   <artifactId>cluster-observer</artifactId>
   <version>1</version>
 
-  <name>Example: an application that follows the primary</name>
+  <name>Example: a control plane, and an application that follows the primary</name>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
