@@ -1,6 +1,7 @@
 package io.tamada.ctl;
 
 import io.tamada.client.ClusterClient;
+import io.tamada.client.ProgressListener;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.dcs.Precondition;
@@ -188,9 +189,14 @@ public final class Bench implements AutoCloseable {
 
     /// A typed client for the same cluster.
     ClusterClient client() {
+        return client(ProgressListener.NONE);
+    }
+
+    ClusterClient client(ProgressListener progress) {
         return ClusterClient.fromConfig(
                         Map.of("scope", "batman", MemoryProvider.SECTION, Map.of("id", id)))
                 .time(time, this::pause)
+                .progress(progress)
                 .open();
     }
 

@@ -133,6 +133,33 @@ class ClientResultsTest {
     }
 
     @Test
+    void aRollingRestartWaitsUntilTheKeysShowTheReplacementOfASynchronousStandby() {
+        String standby =
+                bench.valueOf("members/pg1").replaceFirst("\\{", "{\"tags\":{\"nofailover\":true},");
+        bench.key("members/pg1", standby);
+        bench.key("members/pg2", standby.replace(bench.api("pg1").url(), "API")).reporting();
+        String streaming = bench.valueOf("members/pg2");
+        bench.key("config", "{\"synchronous_mode\":true}")
+                .key("sync", "{\"leader\":\"pg0\",\"sync_standby\":\"pg1\"}");
+        bench.api("pg2").answer("POST /restart", 200, "");
+        bench.api("pg1").answer("POST /restart", 401, "");
+        try (ClusterClient stale =
+                bench.client(step -> {
+                    if (step.startsWith("[2/3]")) {
+                        bench.key("members/pg2", streaming.replace("streaming", ""));
+                        bench.whileWaiting(5, () -> bench.key("members/pg2", streaming));
+                    }
+                })) {
+            assertThat(
+                            stale.rollingRestart(
+                                            new RollingRestartOptions(
+                                                    true, null, Duration.ofSeconds(5)))
+                                    .reason())
+                    .isEqualTo(Reason.ACCESS_DENIED);
+        }
+    }
+
+    @Test
     void theStateThatAlreadyHoldsIsASuccessForEveryOperation() {
         bench.api("pg1").answer("DELETE /restart", 404, "");
 

@@ -107,17 +107,21 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
                 && view.view().sync().value().lists(member.name());
     }
 
-    /// @throws InvalidRequest when it is a synchronous standby and no other member can be one
-    void requireReplacement(MemberStatus standby) {
-        boolean replaceable =
-                view.members().stream()
+    /// Returns whether it is asynchronous, or another member can be the synchronous standby.
+    boolean isDispensable(MemberStatus standby) {
+        return !isSynchronous(standby)
+                || view.members().stream()
                         .anyMatch(m ->
                                 !m.name().equals(standby.name())
                                         && !view.isLeader(m)
                                         && "streaming".equals(m.replicationState())
                                         && !m.tags().noSync()
                                         && m.tags().replicateFrom() == null);
-        if (isSynchronous(standby) && !replaceable) {
+    }
+
+    /// @throws InvalidRequest unless it is [dispensable][#isDispensable]
+    void requireReplacement(MemberStatus standby) {
+        if (!isDispensable(standby)) {
             throw new InvalidRequest(
                     Reason.MEMBER_NEEDED,
                     "%s is the last synchronous standby and no other member can replace it; add a standby, or restart it by name and accept the gap"

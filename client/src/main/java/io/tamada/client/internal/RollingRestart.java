@@ -147,7 +147,15 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         if (!awaitCaughtUp(member)) {
             return Results.refused(Reason.NOT_READY, "it did not catch up with the leader");
         }
-        new RollingPlan(access.dcs().read(), List.of(member)).requireReplacement(member);
+        // After a restart of the leader, the other standbys take a moment to show that they stream.
+        Supplier<RollingPlan> now = () -> new RollingPlan(access.dcs().read(), List.of(member));
+        if (!access.await(
+                "Waiting for a standby that can replace " + member.name(),
+                options.timeout(),
+                POLL,
+                () -> now.get().isDispensable(member))) {
+            now.get().requireReplacement(member);
+        }
         return restart(member);
     }
 
