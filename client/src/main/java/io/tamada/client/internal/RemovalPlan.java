@@ -187,10 +187,17 @@ record RemovalPlan(
             return neededForCommits();
         }
         long left = voters.stream().filter(Server::heard).count() - 1;
-        if (ownVoters().stream().anyMatch(Server::heard) && left <= voters.size() / 2) {
+        // A member that has claimed no voter may run any that nobody has claimed.
+        boolean mayVote =
+                ownVoters().isEmpty()
+                        ? voters.stream()
+                                .anyMatch(voter ->
+                                        voter.heard() && !owners.containsKey(voter.address()))
+                        : ownVoters().stream().anyMatch(Server::heard);
+        if (mayVote && left <= voters.size() / 2) {
             return new Refuse(
                     Reason.MEMBER_NEEDED,
-                    "Do not stop %s: the embedded DCS would lose its majority, with %d of %d voters left; start or add a voter first"
+                    "Do not stop %s: with one voter less, the embedded DCS would have %d of %d, which is no majority; start or add a voter first"
                             .formatted(name, left, voters.size()));
         }
         return new Refuse(

@@ -90,5 +90,7 @@ class RemovalPlanTest {
                 .isEqualTo(Reason.MEMBER_RUNNING);
         assertThat(((Refuse) next(RESPONDS, voters(false, true), OWNERS, KEY, false)).reason())
                 .isEqualTo(Reason.MEMBER_NEEDED);
+        assertThat(((Refuse) next(RESPONDS, voters(false, true), Map.of(), null, false)).reason())
+                .isEqualTo(Reason.MEMBER_NEEDED);
     }
 }
