@@ -1,5 +1,4 @@
-/// Test support: contract tests for DCS backends, an in-memory DCS, a simulated PostgreSQL and a
-/// manual clock.
+/// Test support: contract tests for DCS backends.
 // The other modules are built later, so the compiler does not know them yet.
 @SuppressWarnings("module")
 module io.tamada.testkit {
