@@ -13,7 +13,7 @@
   <artifactId>tamada-testkit</artifactId>
 
   <name>Tamada test kit</name>
-  <description>Contract tests for DCS backends, with an in-memory DCS, a simulated PostgreSQL, a manual clock and server fixtures</description>
+  <description>Contract tests for DCS backends, and support for the tests of Tamada</description>
 
   <properties>
     <module.name>io.tamada.testkit</module.name>
