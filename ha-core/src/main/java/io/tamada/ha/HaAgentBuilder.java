@@ -124,7 +124,7 @@ public final class HaAgentBuilder {
         return this;
     }
 
-    /// Sets the software name and version published in the member key, for example `tamada 0.1.0`.
+    /// Sets the software name and version published in the member key, for example `shop 1.2.0`.
     public HaAgentBuilder software(String value) {
         software = value;
         return this;

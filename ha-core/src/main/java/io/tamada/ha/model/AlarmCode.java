@@ -53,10 +53,9 @@ public record AlarmCode(String id, Severity severity) {
     public static final AlarmCode CERTIFICATE_EXPIRED = critical("certificate_expired");
     public static final AlarmCode DCS_NO_MAJORITY = critical("dcs_no_majority");
     public static final AlarmCode DCS_VOTER_UNREACHABLE = warning("dcs_voter_unreachable");
-
-    /// Stands for an alarm whose source gives only a text.
     public static final AlarmCode AGENT_TOO_OLD = warning("agent_too_old");
 
+    /// Stands for an alarm that has no code of its own.
     public static final AlarmCode OTHER = warning("other");
 
     public static AlarmCode warning(String id) {

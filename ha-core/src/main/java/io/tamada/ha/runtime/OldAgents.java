@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// and the old primary would stop with the loss of the majority.
 final class OldAgents {
 
-    private static final Pattern UNSUPPORTED = Pattern.compile("tamada 0\\.[0-5]\\.\\d.*");
+    /// Only versions that were released: in an application's self-contained jar, 0.6.0 publishes
+    /// the version of that application.
+    private static final Pattern UNSUPPORTED =
+            Pattern.compile("tamada 0\\.(1\\.0-SNAPSHOT|[2-5]\\.0)");
 
     private OldAgents() {}
 

@@ -35,7 +35,15 @@ class OldAgentsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"tamada 0.6.0", "tamada 0.10.0", "tamada 1.0.0", "tamada dev", "shop 0.1.0"})
+            strings = {
+                "tamada 0.6.0",
+                "tamada 0.10.0",
+                "tamada 1.0.0",
+                "tamada dev",
+                "tamada 0.0.1-SNAPSHOT",
+                "tamada 0.3.7",
+                "shop 0.1.0"
+            })
     void otherSoftwareIsNotReported(String software) {
         assertThat(beside(OTHER, Map.of(MemberStatus.SOFTWARE, software))).isEmpty();
     }

@@ -1,6 +1,8 @@
 package io.tamada.rest.internal;
 
-import java.lang.module.ModuleDescriptor;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /// The product's version numbers.
@@ -14,13 +16,20 @@ public final class ProductVersion {
 
     private ProductVersion() {}
 
+    /// Does not ask the manifest, which in an application's self-contained jar has the version of
+    /// that application.
     private static String own() {
-        String packaged = ProductVersion.class.getPackage().getImplementationVersion();
-        if (packaged != null) {
-            return packaged;
+        Properties artifact = new Properties();
+        try (InputStream file =
+                ProductVersion.class.getResourceAsStream(
+                        "/META-INF/maven/io.tamada/tamada-rest-api/pom.properties")) {
+            if (file != null) {
+                artifact.load(file);
+            }
+        } catch (IOException _) {
+            // The version is only reported.
         }
-        ModuleDescriptor descriptor = ProductVersion.class.getModule().getDescriptor();
-        return descriptor == null ? "dev" : descriptor.rawVersion().orElse("dev");
+        return artifact.getProperty("version", "dev");
     }
 
     /// Converts a dotted version to a number with two digits per part: `4.1.4` becomes `040104`.
