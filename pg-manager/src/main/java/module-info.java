@@ -37,4 +37,7 @@ module io.tamada.pg {
             io.tamada.node,
             io.tamada.testkit.cluster,
             org.postgresql.jdbc;
+
+    // Build tools put the test cluster on the class path, also for an application that is a module.
+    opens io.tamada.pg.process;
 }

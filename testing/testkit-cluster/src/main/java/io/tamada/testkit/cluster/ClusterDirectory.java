@@ -95,7 +95,7 @@ final class ClusterDirectory {
         }
     }
 
-    private static List<Path> libraries() {
+    static List<Path> libraries() {
         Set<Path> all = new LinkedHashSet<>();
         for (String name : LIBRARIES) {
             try {

@@ -2,10 +2,15 @@ package io.tamada.testkit.cluster;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.module.ModuleReader;
+import java.lang.module.ResolvedModule;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
 /// An SQL script that `psql` runs in the application's database.
 ///
@@ -26,21 +31,35 @@ record InitScript(String name, boolean isResource) {
             }
             return file;
         }
-        ClassLoader loader =
-                Objects.requireNonNullElse(
-                        Thread.currentThread().getContextClassLoader(),
-                        InitScript.class.getClassLoader());
-        try (InputStream script = loader.getResourceAsStream(name.replaceFirst("^/", ""))) {
-            if (script == null) {
-                throw new IllegalStateException(
-                        "the init script " + name + " is not on the class path");
-            }
+        try (InputStream script = resource().openStream()) {
             Path copy =
                     Files.createTempDirectory(directory.root(), LOG)
                             .resolve(Path.of(name).getFileName());
             Files.copy(script, copy);
             return copy;
         }
+    }
+
+    private URL resource() throws IOException {
+        String path = name.replaceFirst("^/", "");
+        ClassLoader loader =
+                Objects.requireNonNullElse(
+                        Thread.currentThread().getContextClassLoader(),
+                        InitScript.class.getClassLoader());
+        URL visible = loader.getResource(path);
+        if (visible != null) {
+            return visible;
+        }
+        // A named module takes a directory such as db for a package, and hides its files.
+        for (ResolvedModule module : ModuleLayer.boot().configuration().modules()) {
+            try (ModuleReader reader = module.reference().open()) {
+                Optional<URI> hidden = reader.find(path);
+                if (hidden.isPresent()) {
+                    return hidden.get().toURL();
+                }
+            }
+        }
+        throw new IllegalStateException("the init script " + name + " is not on the class path");
     }
 
     /// Runs a script as the application's user.

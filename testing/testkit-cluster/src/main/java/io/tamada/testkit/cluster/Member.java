@@ -91,7 +91,8 @@ public final class Member {
         settings.put("data_dir", processes.data().toString());
         settings.put("bin_dir", programs.toString());
         settings.put("pgpass", home.resolve("pgpass").toString());
-        settings.put("parameters", Map.of("unix_socket_directories", home.toString()));
+        // The temporary directory of a build tool can be too long for the path of a socket.
+        settings.put("parameters", Map.of("unix_socket_directories", ""));
         settings.put(
                 "authentication",
                 Map.of(

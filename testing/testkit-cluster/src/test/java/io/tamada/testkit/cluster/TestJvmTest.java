@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.tamada.client.ClusterClient;
 import io.tamada.pg.process.RuntimeFiles;
 import io.tamada.testkit.internal.Eventually;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +24,31 @@ class TestJvmTest {
 
     @Test
     void itPrintsNothingAndLeavesNothingEvenIfTheJvmIsKilled() throws Exception {
-        assertQuietAndClean(List.of());
+        assertQuietAndClean(List.of(), "schema.sql");
+    }
+
+    /// A build tool puts the modules that the application requires on the module path, patches the
+    /// resources of the tests into one, and leaves the test kit on the class path. Its temporary
+    /// directory can be deep in the project.
+    @Test
+    void itAlsoDoesSoInTheBuildOfAModularApplication() throws Exception {
+        Path resources = directory.resolve("test resources");
+        Files.copy(
+                Path.of("src/test/resources/schema.sql"),
+                Files.createDirectories(resources.resolve("db")).resolve("schema.sql"));
+        Path deep = Files.createDirectories(directory.resolve("a project/".repeat(10)));
+        String modules =
+                ClusterDirectory.libraries().stream()
+                        .map(Path::toString)
+                        .collect(Collectors.joining(File.pathSeparator));
+
+        assertQuietAndClean(
+                List.of(),
+                "db/schema.sql",
+                "--module-path=" + modules,
+                "--add-modules=io.tamada.node,ALL-DEFAULT",
+                "--patch-module=io.tamada.node=" + resources,
+                "-Djava.io.tmpdir=" + deep);
     }
 
     /// The JVM is root in a user namespace, in which `nobody` is a subordinate ID. Like root's
@@ -45,16 +71,18 @@ class TestJvmTest {
         assumeTrue(
                 new ProcessBuilder(trial).start().waitFor() == 0,
                 "needs user namespaces, subordinate IDs and newuidmap");
-        assertQuietAndClean(asRoot);
+        assertQuietAndClean(asRoot, "schema.sql");
     }
 
-    private void assertQuietAndClean(List<String> prefix) throws Exception {
+    private void assertQuietAndClean(List<String> prefix, String script, String... options)
+            throws Exception {
         Path output = directory.resolve("output");
         Path errors = directory.resolve("errors");
         ProcessBuilder builder =
-                new ProcessBuilder(Programs.java(TestJvmTest.class))
+                new ProcessBuilder(Programs.java(TestJvmTest.class, script))
                         .redirectOutput(output.toFile())
                         .redirectError(errors.toFile());
+        builder.command().addAll(1, List.of(options));
         builder.command().add(1, "-Djava.io.tmpdir=" + directory);
         builder.command().addAll(0, prefix);
         builder.environment().remove("JAVA_TOOL_OPTIONS");
@@ -86,7 +114,7 @@ class TestJvmTest {
 
     /// Fails over, freezes the new primary, prints its data directory, and waits to be killed.
     public static void main(String[] arguments) throws Exception {
-        try (PostgresCluster cluster = PostgresCluster.ofMembers(2).withInitScript("schema.sql")) {
+        try (PostgresCluster cluster = PostgresCluster.ofMembers(2).withInitScript(arguments[0])) {
             cluster.start();
             Sql.run(cluster.tamadaUrl(), "INSERT INTO products VALUES ('before')");
             cluster.primary().kill();
