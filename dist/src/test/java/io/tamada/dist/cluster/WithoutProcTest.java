@@ -9,6 +9,8 @@ import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
 import io.tamada.testkit.cluster.PostgresCluster;
 import io.tamada.testkit.internal.Eventually;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -94,7 +96,15 @@ class WithoutProcTest {
     @Test
     void theTestKitFailsOver() throws Exception {
         assertThat(run(host(), Programs.java(WithoutProcTest.class).toArray()))
-                .contains("replaced: true");
+                .contains("stopped: true", "replaced: true");
+    }
+
+    private static boolean listens(int port) {
+        try (Socket _ = new Socket("127.0.0.1", port)) {
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     public static void main(String[] arguments) {
@@ -102,6 +112,7 @@ class WithoutProcTest {
             cluster.start();
             var first = cluster.primary();
             first.kill();
+            System.out.println("stopped: " + !listens(first.port()));
             System.out.println("replaced: " + !cluster.primary().equals(first));
         }
     }
