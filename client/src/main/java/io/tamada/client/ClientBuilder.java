@@ -118,7 +118,8 @@ public final class ClientBuilder {
                     "No cluster name given; set 'scope' in the configuration", null);
         }
         String _ = settings.storeSection(backends.sections());
-        TimeSource clock = time != null ? time : new SystemTime();
+        // A client holds no lease, and the other clock makes the JVM warn about native access.
+        TimeSource clock = time != null ? time : new SystemTime.Brief();
         HttpMemberApi api = new HttpMemberApi(settings.restAccess(), names, progress, clock);
         if (!deferTls) {
             api.load();

@@ -76,7 +76,7 @@ final class Transport implements AutoCloseable {
 
     private static final ScopedValue<Route> ROUTE = ScopedValue.newInstance();
 
-    private final TimeSource time = new SystemTime();
+    private final TimeSource time = new SystemTime.Brief();
     private final HostAddresses addresses = new HostAddresses(time);
     private final Executor threads = PlatformThreads.pool("consul-call");
     private final ServerOrder<Server> order = new ServerOrder<>();

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /// The current servers. Each address of a name is one.
 final class Ensemble {
-    private final TimeSource time = new SystemTime();
+    private final TimeSource time = new SystemTime.Brief();
     private final HostAddresses addresses = new HostAddresses(time);
     private final Supplier<List<InetSocketAddress>> names;
 

@@ -113,7 +113,7 @@ final class Exhibitor implements EnsembleProvider {
         try {
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(UrlHost.askable(URI.create(address), ANSWER_MAX));
-            return http.send(request, Deadline.after(new SystemTime(), ANSWER_MAX))
+            return http.send(request, Deadline.after(new SystemTime.Brief(), ANSWER_MAX))
                                     instanceof HttpLine.Reply.Answered(var response)
                             && response.statusCode() == 200
                     ? listed(response.body())

@@ -73,9 +73,8 @@ public final class SystemTime implements TimeSource {
         return Instant.now();
     }
 
-    /// The system clocks for short-lived tools that hold no lease. It does not count suspended
-    /// time, but avoids initializing native access, which would take longer than the tool's own
-    /// work.
+    /// The system clocks for code that times no lease. It does not count suspended time, but needs
+    /// no native access, which is slow to initialize and makes the JVM warn.
     public static final class Brief implements TimeSource {
 
         /// Creates a time source.

@@ -1,9 +1,7 @@
 package io.tamada.testkit.cluster;
 
 import io.tamada.client.ClusterClient;
-import io.tamada.client.Sleeper;
 import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.ha.time.SystemTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -192,8 +190,6 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
     public ClusterClient openClient() {
         return ClusterClient.fromConfig(MemoryDcs.configuration())
                 .providers(DcsProviders.of(running().dcs()))
-                // The default clock would make the JVM warn about native access.
-                .time(new SystemTime.Brief(), Sleeper.REAL_TIME)
                 .open();
     }
 
