@@ -142,6 +142,47 @@ class RemoveMemberTest {
     }
 
     @Test
+    void nobodyIsToldToStopAStandbyThatStrictModeNeedsAndHasNotListedYet() {
+        bench.key("config", "{\"synchronous_mode\":true,\"synchronous_mode_strict\":true}");
+        assertRefusedUntouched("pg1", Reason.MEMBER_NEEDED);
+
+        String streaming = bench.valueOf("members/pg1");
+        bench.key("members/pg2", "{\"state\":\"stopped\"}");
+        assertRefusedUntouched("pg1", Reason.NOT_READY);
+
+        bench.key("members/pg2", streaming);
+        assertRefusedUntouched("pg1", Reason.MEMBER_RUNNING);
+    }
+
+    @Test
+    void aStandbyInTheWrongSiteIsNoReplacement() {
+        bench.key(
+                "config",
+                "{\"synchronous_mode\":true,\"synchronous_mode_strict\":true,\"synchronous_cross_site\":\"remote_only\"}");
+        String standby = bench.valueOf("members/pg1");
+        bench.key("members/pg0", inSite(bench.valueOf("members/pg0"), "a"))
+                .key("members/pg1", inSite(standby, "b"))
+                .key("members/pg2", inSite(standby, "a"));
+
+        assertRefusedUntouched("pg1", Reason.MEMBER_NEEDED);
+        assertRefusedUntouched("pg2", Reason.MEMBER_RUNNING);
+    }
+
+    private static String inSite(String key, String site) {
+        return key.replaceFirst("\\{", "{\"site\":\"" + site + "\",");
+    }
+
+    @Test
+    void nobodyIsToldToStopAStandbyThatMayHaveToTakeOver() {
+        leader.answer("GET /patroni", 200, "{\"state\":\"crashed\"}");
+        assertRefusedUntouched("pg1", Reason.NO_LEADER);
+        leader.close();
+        assertRefusedUntouched("pg1", Reason.NO_LEADER);
+        bench.key("leader", "");
+        assertRefusedUntouched("pg1", Reason.NO_LEADER);
+    }
+
+    @Test
     void theSlotsGoAfterTheSyncKeyAndTheFailsafeListAlsoAcrossInterruptions() {
         shutDown();
         bench.key("config", "{\"synchronous_mode\":true,\"failsafe_mode\":true}");

@@ -11,6 +11,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.internal.Sites;
 import io.tamada.ha.model.internal.SlotNames;
 import java.util.List;
 import java.util.Map;
@@ -158,9 +159,7 @@ record RemovalPlan(
         if (own.stream().anyMatch(Server::heard) || (!settled && unclaimedOnItsHost().size() > 1)) {
             return new Wait(
                     "the DCS reports the voter of " + name + " as unreachable",
-                    new Refuse(
-                            Reason.MEMBER_RUNNING,
-                            "The DCS voter of " + name + " still runs; stop its agent"));
+                    stop("The DCS voter of " + name + " still runs; stop its agent"));
         }
         return isInSync()
                 ? new Wait(
@@ -172,19 +171,39 @@ record RemovalPlan(
     Wait keyExpiry() {
         return new Wait(
                 "the key of " + name + " has expired",
-                new Refuse(
-                        Reason.MEMBER_RUNNING,
+                stop(
                         name
                                 + " still has its key in the DCS; stop its agent, or delete its pod if it has one"));
     }
 
-    /// Advises to stop the member only if the cluster can do without it.
     private Refuse running() {
+        return stop(name + " is still running; stop its agent and its PostgreSQL first");
+    }
+
+    /// Gives the advice to stop the member only if the cluster can do without it. A program acts on
+    /// [Reason#MEMBER_RUNNING].
+    private Refuse stop(String advice) {
         if (same(view.leaderName(), name)) {
             return new Refuse(Reason.IS_LEADER, name + " is the leader; switch over first");
         }
-        if (isLastSynchronousStandby()) {
-            return neededForCommits();
+        if (ofLeader == null || !ofLeader.state().equals(PostgresState.RUNNING.text())) {
+            return new Refuse(
+                    Reason.NO_LEADER,
+                    "Do not stop %s: no leader is known to run, so it may have to take over"
+                            .formatted(name));
+        }
+        // A former leader, for example, is needed before the sync key lists it.
+        if (view.settings().replication().isStrict()
+                && !view.settings().isStandbyCluster()
+                && (isInSync() || lastKey == null || maySync(lastKey))
+                && replacements().stream()
+                        .noneMatch(m -> "streaming".equals(m.replicationState()))) {
+            return replacements().isEmpty()
+                    ? neededForCommits()
+                    : new Refuse(
+                            Reason.NOT_READY,
+                            "Do not stop %s: no other standby that can be synchronous is streaming, so commits would block"
+                                    .formatted(name));
         }
         long left = voters.stream().filter(Server::heard).count() - 1;
         // A member that has claimed no voter may run any that nobody has claimed.
@@ -200,9 +219,7 @@ record RemovalPlan(
                     "Do not stop %s: with one voter less, the embedded DCS would have %d of %d, which is no majority; start or add a voter first"
                             .formatted(name, left, voters.size()));
         }
-        return new Refuse(
-                Reason.MEMBER_RUNNING,
-                name + " is still running; stop its agent and its PostgreSQL first");
+        return new Refuse(Reason.MEMBER_RUNNING, advice);
     }
 
     private Refuse neededForCommits() {
@@ -213,24 +230,28 @@ record RemovalPlan(
     }
 
     private Refuse stillListed(Reason reason, String what) {
-        return view.settings().paused()
-                ? new Refuse(
-                        Reason.PAUSED,
-                        name + " stays " + what + " while the cluster is paused; resume it")
-                : new Refuse(
-                        reason,
-                        name
-                                + " is still "
-                                + what
-                                + "; check the other members with 'tamadactl list'");
+        return new Refuse(
+                reason,
+                name + " is still " + what + "; check the other members with 'tamadactl list'");
     }
 
     private boolean isLastSynchronousStandby() {
-        return view.settings().replication().isStrict()
-                && isInSync()
-                && view.members().stream()
-                        .noneMatch(m ->
-                                !same(m.name(), name) && !view.isLeader(m) && !m.tags().noSync());
+        return view.settings().replication().isStrict() && isInSync() && replacements().isEmpty();
+    }
+
+    /// Returns the other standbys that may be synchronous.
+    private List<MemberStatus> replacements() {
+        return view.members().stream()
+                .filter(m -> !same(m.name(), name) && !view.isLeader(m) && maySync(m))
+                .toList();
+    }
+
+    private boolean maySync(MemberStatus standby) {
+        MemberStatus leader = view.leader();
+        return !standby.tags().noSync()
+                && (leader == null
+                        || Sites.allowsSync(
+                                view.settings().crossSite(), leader.site(), standby.site()));
     }
 
     private boolean isInSync() {

@@ -51,7 +51,7 @@ class RemovalPlanTest {
                         C,
                         GroupView.of(null, view.build()),
                         agent,
-                        MemberReport.parse("{}"),
+                        MemberReport.parse("{\"state\":\"running\"}"),
                         voters,
                         owners,
                         lastKey,
@@ -82,6 +82,12 @@ class RemovalPlanTest {
     void aVoterThatOutlivesTheMemberIsAwaitedAndThenLeftAlone() {
         assertThat(next(null, voters(true, true), OWNERS, null, false)).isInstanceOf(Wait.class);
         assertThat(next(null, voters(true, true), OWNERS, null, true)).isEqualTo(new Finished());
+    }
+
+    @Test
+    void aVoterIsNeededAlsoIfOnlyThisClientCannotReachItsMember() {
+        Step step = next(new RestReply.Unreachable(""), voters(false, true), OWNERS, KEY, true);
+        assertThat(((Wait) step).otherwise().reason()).isEqualTo(Reason.MEMBER_NEEDED);
     }
 
     @Test

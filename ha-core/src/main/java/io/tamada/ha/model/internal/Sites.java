@@ -2,6 +2,7 @@ package io.tamada.ha.model.internal;
 
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.CrossSiteMode;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -18,6 +19,19 @@ public final class Sites {
     private static final String PREFIX = "site/";
 
     private Sites() {}
+
+    /// Returns whether a standby in this site may be synchronous.
+    ///
+    /// @param own the primary's site; null for none
+    public static boolean allowsSync(
+            CrossSiteMode mode, @Nullable String own, @Nullable String site) {
+        return own == null
+                || switch (mode) {
+                    case ANY, BALANCED, PREFER_LOCAL, PREFER_REMOTE -> true;
+                    case LOCAL_ONLY -> own.equals(site);
+                    case REMOTE_ONLY -> site != null && !own.equals(site);
+                };
+    }
 
     /// Returns the candidate of a switchover to any member of a site.
     public static MemberName anyIn(String site) {

@@ -2,6 +2,7 @@ package io.tamada.ha.policy.sync;
 
 import io.tamada.ha.model.CrossSiteMode;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.internal.Sites;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.sync.SyncCandidates.Row;
 import java.util.Comparator;
@@ -32,9 +33,7 @@ record SiteOrder(CrossSiteMode mode, @Nullable String own) {
     }
 
     boolean allows(@Nullable String site) {
-        return prefers(site)
-                || mode == CrossSiteMode.PREFER_LOCAL
-                || mode == CrossSiteMode.PREFER_REMOTE;
+        return Sites.allowsSync(mode, own, site);
     }
 
     List<Row> apply(List<Row> rows) {
