@@ -56,6 +56,7 @@ public final class Operations {
         ClusterAccess access = calls.get();
         LeaderChange change = new LeaderChange(access, seen.fromDcs());
         if (change.hasLeader(request)) {
+            change.requireSameLeader();
             return Operation.already(access, seen, change.leadsAlready());
         }
         change.validate(request);
@@ -71,6 +72,7 @@ public final class Operations {
         ClusterAccess access = calls.get();
         LeaderChange change = new LeaderChange(access, seen.fromDcs());
         if (change.hasLeader(SwitchoverRequest.to(candidate))) {
+            change.requireSameLeader();
             return Operation.already(access, seen, change.leadsAlready());
         }
         change.requireCandidate("failover", candidate);
@@ -122,22 +124,17 @@ public final class Operations {
     }
 
     /// Prepares a change of the dynamic configuration. It is stored whatever the check has found,
-    /// unless it is empty or one of its settings was modified concurrently. The request is invalid
-    /// if a member that is to try it does not accept this client's credentials.
+    /// unless it is empty or conflicts with a concurrent change. The request is invalid if a member
+    /// that is to try it does not accept this client's credentials.
     public Operation<ConfigCheck> editConfig(
             UnaryOperator<ConfigDocument> change, ConfigTrial trial) {
         ClusterAccess access = calls.get();
         ConfigEdit edit = new ConfigEdit(access);
         Versioned<ConfigDocument> stored = edit.read();
         ConfigChange wanted = ConfigChange.of(stored.value(), change);
-        ConfigReview review = new ConfigReview(access, wanted);
-        ConfigCheck check =
-                switch (trial) {
-                    case NONE -> review.here();
-                    case IF_NEEDED -> review.whereNeeded();
-                    case ALWAYS -> review.admittedEverywhere();
-                };
-        return new Operation<>(access, check, () -> edit.write(stored, wanted.after()));
+        ConfigCheck check = new ConfigReview(access, wanted).with(trial);
+        return new Operation<>(
+                access, check, () -> edit.write(stored, wanted.after(), trial, check));
     }
 
     /// Prepares a reload of a member's configuration file.
@@ -203,7 +200,7 @@ public final class Operations {
         ClusterAccess access = calls.get();
         RollingRestart restart = new RollingRestart(access, options);
         List<RestartStep> steps = restart.plan();
-        return new Operation<>(access, steps, () -> restart.run(steps)).repeatable(!options.all());
+        return new Operation<>(access, steps, () -> restart.run(steps));
     }
 
     /// Prepares new clones of standbys. [Operation#start()] does not wait for the clones. The

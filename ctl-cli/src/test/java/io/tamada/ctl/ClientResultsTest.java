@@ -7,6 +7,7 @@ import io.tamada.client.Changed;
 import io.tamada.client.ClientException;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterListener;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.ClusterState;
 import io.tamada.client.ConfigCheck;
 import io.tamada.client.ConfigTrial;
@@ -15,6 +16,7 @@ import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.Reason;
 import io.tamada.client.RestartOptions;
+import io.tamada.client.RestartRequest;
 import io.tamada.client.RollingRestartOptions;
 import io.tamada.client.StandbySource;
 import io.tamada.client.SwitchoverRequest;
@@ -133,9 +135,97 @@ class ClientResultsTest {
     }
 
     @Test
+    void aRollingRestartIsNotToBeRetriedPastAMemberThatHasNotRecovered() {
+        bench.key(
+                "members/pg1",
+                bench.valueOf("members/pg1")
+                        .replaceFirst("\\{", "{\"tags\":{\"nofailover\":true},"));
+        FakeMembers standby = bench.api("pg1");
+        standby.answer("POST /restart", 200, "")
+                .effect(
+                        "POST /restart",
+                        () ->
+                                standby.answer("GET /patroni", 200, "{}")
+                                        .answer("GET /health", 200, "{}"));
+
+        assertResult(
+                client.rollingRestart(
+                        new RollingRestartOptions(false, "15.19", Duration.ofSeconds(5))),
+                Outcome.REFUSED,
+                Reason.TIMED_OUT,
+                Changed.YES,
+                false);
+    }
+
+    @Test
+    void aFormerLeaderInAnOldSnapshotIsNotTheStateThatWasAskedFor() {
+        ClusterSnapshot old = client.snapshot();
+        bench.key("leader", "pg1");
+
+        assertThatThrownBy(() -> client.prepare().switchover(old, SwitchoverRequest.to("pg0")))
+                .isInstanceOfSatisfying(
+                        ClientException.InvalidRequest.class,
+                        e -> assertThat(e.reason()).isEqualTo(Reason.CONFLICT));
+    }
+
+    /// Has the member drop the connection after it has received the request.
+    private static void losesResponse(FakeMembers member, String request, Runnable before) {
+        member.effect(
+                request,
+                () -> {
+                    before.run();
+                    throw new IllegalStateException("no response");
+                });
+    }
+
+    @Test
+    void aResumeThatTheLeaderHasReceivedMayHaveEndedThePause() {
+        bench.key("config", "{\"pause\":true}");
+        losesResponse(bench.api("pg0"), "PATCH /config", () -> {});
+
+        assertThat(client.resume().changed()).isEqualTo(Changed.MAYBE);
+        assertThat(bench.api("pg1").commands()).isEmpty();
+    }
+
+    @Test
+    void aCancellationThatTheTimeoutCutsShortMayHaveTakenEffect() {
+        bench.key(
+                "failover", "{\"leader\":\"pg0\",\"scheduled_at\":\"2030-01-01T00:00:00+00:00\"}");
+        losesResponse(
+                bench.api("pg0"),
+                "DELETE /switchover",
+                () -> bench.time.advance(Duration.ofSeconds(5)));
+
+        assertResult(
+                client.withTimeout(Duration.ofSeconds(3)).cancelSwitchover(),
+                Outcome.UNKNOWN,
+                Reason.TIMED_OUT,
+                Changed.MAYBE,
+                true);
+    }
+
+    @Test
+    void aScheduleThatWasCancelledAndNotReplacedIsAChange() {
+        bench.api("pg1").answer("DELETE /restart", 200, "").answer("POST /restart", 400, "");
+        RestartRequest later =
+                RestartRequest.of(
+                                RestartOptions.NOW.scheduledAt(
+                                        OffsetDateTime.parse("2030-01-01T00:00:00+00:00")))
+                        .replacingScheduled();
+
+        assertThat(
+                        client.prepare()
+                                .restart(List.of(client.snapshot()), m -> !m.isPrimary(), later)
+                                .run()
+                                .changed())
+                .isEqualTo(Changed.YES);
+    }
+
+    @Test
     void aRollingRestartWaitsUntilTheKeysShowTheReplacementOfASynchronousStandby() {
         String standby =
-                bench.valueOf("members/pg1").replaceFirst("\\{", "{\"tags\":{\"nofailover\":true},");
+                bench.valueOf("members/pg1")
+                        .replaceFirst("\\{", "{\"tags\":{\"nofailover\":true},");
         bench.key("members/pg1", standby);
         bench.key("members/pg2", standby.replace(bench.api("pg1").url(), "API")).reporting();
         String streaming = bench.valueOf("members/pg2");
@@ -289,6 +379,24 @@ class ClientResultsTest {
         assertThat(raced("retry_timeout", 25, Map.of("ttl", 30)).reason())
                 .isEqualTo(Reason.CONFLICT);
         assertThat(client.config().at("retry_timeout")).isEqualTo(10L);
+    }
+
+    @Test
+    void theMembersTryAPreparedEditAgainTogetherWithAConcurrentOne() {
+        Operation<ConfigCheck> edit =
+                client.prepare()
+                        .editConfig(
+                                config ->
+                                        config.with(
+                                                PARAMETERS + "superuser_reserved_connections", 60),
+                                ConfigTrial.IF_NEEDED);
+        assertThat(client.editConfig(Map.of(PARAMETERS + "max_connections", 50)).isSuccess())
+                .isTrue();
+        bench.api("pg0")
+                .answer("POST /config-check", 200, "{\"rejected\":[\"too many are reserved\"]}");
+
+        assertResult(edit.run(), Outcome.REFUSED, Reason.CONFLICT, Changed.NO, true);
+        assertThat(bench.valueOf("config")).doesNotContain("reserved");
     }
 
     @Test

@@ -104,6 +104,14 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return true;
     }
 
+    /// @throws InvalidRequest if the caller's view is outdated
+    public void requireSameLeader() {
+        if (!Objects.equals(access.dcs().read().leaderName(), view.leaderName())) {
+            throw new InvalidRequest(
+                    Reason.CONFLICT, view.leaderName() + " is no longer the leader");
+        }
+    }
+
     public String leadsAlready() {
         return "Member %s is already the leader of cluster %s"
                 .formatted(view.leaderName(), access.dcs().name());
@@ -391,6 +399,9 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
             RestReply reply =
                     access.api().call(member, "DELETE", "switchover", null, MemberApi.SHORT);
             if (!(reply instanceof RestReply.Answered(int status, String body, _))) {
+                if (reply instanceof RestReply.NoResponse && access.dcs().limit().hasPassed()) {
+                    return Refusal.of(reply, reply.details());
+                }
                 access.progress().warning(reply.details());
             } else if (status == 200 || status == 404) {
                 return status == 200 ? Results.done("Success: " + body) : Results.already(body);

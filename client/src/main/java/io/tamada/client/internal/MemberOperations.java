@@ -155,7 +155,7 @@ public record MemberOperations(ClusterAccess access) {
         OperationResult worst = NOTHING_TO_RESTART;
         for (MemberStatus member : members) {
             if (replace) {
-                OperationResult _ = cancelRestart(member);
+                worst = Results.after(cancelRestart(member).changed(), worst);
             }
             OperationResult one = restart(member, request);
             access.progress().step(one.message());

@@ -59,7 +59,15 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                 break;
             }
             if (!on && before.view().leader().isHeldBy(member.name())) {
-                warnOfSplitBrain(LEADER_UNREACHABLE, confirmation);
+                try {
+                    warnOfSplitBrain(LEADER_UNREACHABLE, confirmation);
+                } catch (InvalidRequest cancelled) {
+                    if (lost.changed() == Changed.NO) {
+                        throw cancelled;
+                    }
+                    // The leader has the request, so the cluster may not stay paused.
+                    break;
+                }
             }
         }
         if (lost.changed() == Changed.NO) {

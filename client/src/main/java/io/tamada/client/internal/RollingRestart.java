@@ -89,12 +89,17 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
             access.progress().step("[%d/%d] %s".formatted(i + 1, steps.size(), step));
             OperationResult result = attempt(step);
             if (result.outcome() != Outcome.DONE) {
-                return Results.of(
-                        result.isSuccess() ? Outcome.UNKNOWN : result.outcome(),
-                        result.isSuccess() ? Reason.UNREACHABLE : result.reason(),
-                        i > 0 ? Changed.YES : result.changed(),
-                        "Rolling restart stopped at %s: %s. Fix the cause and run it again to continue"
-                                .formatted(step.member(), result.message()));
+                OperationResult stopped =
+                        Results.of(
+                                result.isSuccess() ? Outcome.UNKNOWN : result.outcome(),
+                                result.isSuccess() ? Reason.UNREACHABLE : result.reason(),
+                                i > 0 ? Changed.YES : result.changed(),
+                                "Rolling restart stopped at %s: %s. Fix the cause and run it again to continue"
+                                        .formatted(step.member(), result.message()));
+                // A second call would pass over a member that has restarted and not recovered.
+                return result.changed() == Changed.NO && !options.all()
+                        ? Results.repeatable(stopped)
+                        : stopped;
             }
         }
         return steps.isEmpty()

@@ -1,6 +1,8 @@
 package io.tamada.client.internal.config;
 
 import io.tamada.client.ClientException.InvalidRequest;
+import io.tamada.client.ConfigCheck;
+import io.tamada.client.ConfigTrial;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Reason;
 import io.tamada.client.Verdict;
@@ -18,7 +20,7 @@ import io.tamada.ha.settings.Refusals;
 import io.tamada.ha.upgrade.UpgradeCommands;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// Changes the dynamic configuration with compare-and-set. A concurrent change of other settings is
@@ -53,36 +55,59 @@ public record ConfigEdit(ClusterAccess access) {
     ///   unchecked
     public OperationResult apply(UnaryOperator<ConfigDocument> edit, boolean force) {
         Versioned<ConfigDocument> stored = read();
-        return write(
-                stored,
-                ConfigChange.of(stored.value(), edit).after(),
-                change -> check(change, force));
-    }
-
-    private void check(ConfigChange change, boolean force) {
-        List<String> problems = newProblems(change.before(), change.after());
-        if (problems.isEmpty() && !force) {
-            problems =
-                    new ConfigReview(access, change)
-                            .whereNeeded().findings().stream()
-                                    .filter(Verdict::isProblem)
-                                    .map(found -> found.about() + ": " + found.says())
-                                    .toList();
-        }
+        ConfigChange change = ConfigChange.of(stored.value(), edit);
+        List<String> problems = change.isEmpty() ? List.of() : problems(change, force);
         if (!problems.isEmpty()) {
             throw new InvalidRequest(Reason.INVALID_CONFIG, Refusals.of(problems));
         }
-        new ConfigPast(access).mark();
+        return write(stored, change.after(), merged -> problems(merged, force));
+    }
+
+    /// Without a problem, it also has the members record the configuration that is to be replaced.
+    private List<String> problems(ConfigChange change, boolean force) {
+        List<String> problems = newProblems(change.before(), change.after());
+        if (problems.isEmpty() && !force) {
+            problems = problems(new ConfigReview(access, change).whereNeeded());
+        }
+        if (problems.isEmpty()) {
+            new ConfigPast(access).mark();
+        }
+        return problems;
+    }
+
+    private static List<String> problems(ConfigCheck check) {
+        return check.findings().stream()
+                .filter(Verdict::isProblem)
+                .map(found -> found.about() + ": " + found.says())
+                .toList();
     }
 
     /// Stores a change that the caller has checked.
     public OperationResult write(Versioned<ConfigDocument> stored, ConfigDocument after) {
-        return write(stored, after, _ -> {});
+        return write(stored, after, _ -> List.of());
     }
 
-    /// @param check is given each version of the change before it is written, and throws to refuse
+    /// Stores a change whose check the caller has accepted. Merged with a concurrent change, it is
+    /// tried again, and must have no further problem.
+    public OperationResult write(
+            Versioned<ConfigDocument> stored,
+            ConfigDocument after,
+            ConfigTrial trial,
+            ConfigCheck accepted) {
+        return write(
+                stored,
+                after,
+                merged ->
+                        problems(new ConfigReview(access, merged).with(trial)).stream()
+                                .filter(problem -> !problems(accepted).contains(problem))
+                                .toList());
+    }
+
+    /// @param objections finds the problems of the change when it has been merged with another
     private OperationResult write(
-            Versioned<ConfigDocument> first, ConfigDocument after, Consumer<ConfigChange> check) {
+            Versioned<ConfigDocument> first,
+            ConfigDocument after,
+            Function<ConfigChange, List<String>> objections) {
         ConfigChange wanted = new ConfigChange(first.value(), after);
         Versioned<ConfigDocument> stored = first;
         ConfigChange change = wanted;
@@ -91,7 +116,6 @@ public record ConfigEdit(ClusterAccess access) {
             if (change.isEmpty()) {
                 return Results.already("Not changed");
             }
-            check.accept(change);
             requireStorable(change);
             switch (access.dcs()
                     .write(
@@ -119,6 +143,9 @@ public record ConfigEdit(ClusterAccess access) {
                             .filter(problem ->
                                     !newProblems(wanted.before(), after).contains(problem))
                             .forEach(conflicts::add);
+                    if (conflicts.isEmpty() && !change.isEmpty()) {
+                        conflicts.addAll(objections.apply(change));
+                    }
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.tamada.client.internal.config;
 
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.ConfigCheck;
+import io.tamada.client.ConfigTrial;
 import io.tamada.client.Reason;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.ClusterAccess;
@@ -37,6 +38,15 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private record Finding(Verdict.Level level, String text) {}
+
+    /// @throws InvalidRequest if a member that is asked does not admit this client
+    public ConfigCheck with(ConfigTrial trial) {
+        return switch (trial) {
+            case NONE -> here();
+            case IF_NEEDED -> whereNeeded();
+            case ALWAYS -> admittedEverywhere();
+        };
+    }
 
     /// Asks no member.
     public ConfigCheck here() {
