@@ -282,6 +282,13 @@ class ClientResultsTest {
     }
 
     @Test
+    void aLeaderWhoseHostIsLostIsNotTheStateThatWasAskedFor() {
+        bench.api("pg0").close();
+
+        assertResult(client.failover("pg0"), Outcome.REFUSED, Reason.UNREACHABLE, Changed.NO, true);
+    }
+
+    @Test
     void onlyTheSameScheduledRestartIsAlreadyDone() {
         String at = "2030-01-01T00:00:00+00:00";
         bench.key(

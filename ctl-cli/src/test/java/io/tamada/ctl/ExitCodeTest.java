@@ -115,14 +115,14 @@ class ExitCodeTest {
         "promote-cluster --force, Cluster is already in the required state"
     })
     void theStateThatAlreadyHoldsIsASuccessExceptAsPatronictl(String command, String message) {
-        Bench.Ran own = bench.run(command);
+        Bench.Ran own = bench.reporting().run(command);
         Bench.Ran compatible = bench.asPatronictl().run(command);
 
         assertThat(own.code()).isZero();
         assertThat(own.out()).endsWith(message + "\n");
         assertThat(compatible.code()).isEqualTo(1);
         assertThat(compatible.err()).isEqualTo("Error: " + message + "\n");
-        assertThat(bench.members.commands()).isEmpty();
+        assertThat(bench.api("pg0").commands()).isEmpty();
     }
 
     @ParameterizedTest

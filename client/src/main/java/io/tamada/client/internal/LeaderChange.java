@@ -101,6 +101,10 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         if (!leader.isRunning() || leader.knownRole().orElse(null) != role) {
             throw new InvalidRequest(Reason.NOT_READY, leadsAlready());
         }
+        // The keys of a lost host remain until they expire.
+        if (!access.facts(leader).answered()) {
+            throw new InvalidRequest(Reason.UNREACHABLE, leadsAlready() + ", but is unreachable");
+        }
         return true;
     }
 
