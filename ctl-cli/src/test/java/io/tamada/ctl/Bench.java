@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.ClientBuilder;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ProgressListener;
 import io.tamada.dcs.Json;
@@ -193,11 +194,13 @@ public final class Bench implements AutoCloseable {
     }
 
     ClusterClient client(ProgressListener progress) {
+        return builder().progress(progress).open();
+    }
+
+    ClientBuilder builder() {
         return ClusterClient.fromConfig(
                         Map.of("scope", "batman", MemoryProvider.SECTION, Map.of("id", id)))
-                .time(time, this::pause)
-                .progress(progress)
-                .open();
+                .time(time, this::pause);
     }
 
     /// Runs the tool with these arguments.

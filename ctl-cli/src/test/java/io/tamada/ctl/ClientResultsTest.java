@@ -458,6 +458,19 @@ class ClientResultsTest {
     }
 
     @Test
+    void theTimeoutOfTheBuilderBoundsEachCall() {
+        bench.api("pg0").answer("PATCH /config", 200, "{}");
+        long begun = bench.time.nanos();
+
+        try (ClusterClient bounded = bench.builder().timeout(Duration.ofSeconds(3)).open()) {
+            assertThat(List.of(bounded.pause().reason(), bounded.pause().reason()))
+                    .containsOnly(Reason.TIMED_OUT)
+                    .allMatch(Reason::isTransient);
+        }
+        assertThat(Duration.ofNanos(bench.time.nanos() - begun)).isEqualTo(Duration.ofSeconds(6));
+    }
+
+    @Test
     void theTimeBetweenThePlanAndItsStartDoesNotCount() {
         bench.api("pg0").answer("PATCH /config", 200, "{}");
         Operation<?> pause = client.withTimeout(Duration.ofSeconds(3)).prepare().pause();
