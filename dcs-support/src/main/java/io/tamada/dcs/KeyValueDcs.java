@@ -66,6 +66,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
     /// an unchanged key is decoded only once.
     ///
     /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     public KeyValueDcs(
             KeyValueStore store,
             @Nullable MemberName member,

@@ -159,6 +159,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
     /// For the REST API.
     ///
     /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     @Override
     public List<RecordedDecision> recorded(int most) {
         return engine.recorded(most);

@@ -104,6 +104,7 @@ public final class HaAgentBuilder {
     /// Sets the policy, for recording and mutation testing. Default: [HaPolicy].
     ///
     /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     public HaAgentBuilder policy(Function<Observation, Step> value) {
         policy = value;
         return this;
@@ -119,6 +120,7 @@ public final class HaAgentBuilder {
     /// Sets an additional destination for the in-memory journal. Default: none.
     ///
     /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     public HaAgentBuilder journal(JournalSink value) {
         journal = value;
         return this;

@@ -55,6 +55,7 @@ public interface HaNode {
     /// retained than journal entries.
     ///
     /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     default List<RecordedDecision> recorded(int most) {
         return List.of();
     }

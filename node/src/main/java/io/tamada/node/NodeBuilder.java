@@ -94,6 +94,7 @@ public final class NodeBuilder {
     /// Sets the process hooks. The default is [NodeHost#NONE].
     ///
     /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     public NodeBuilder host(NodeHost hooks) {
         host = hooks;
         return this;

@@ -314,7 +314,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return missed
                 ? Results.failed(
                         Reason.FAILED,
-                        leader.equals(view.leaderName()) ? Changed.MAYBE : Changed.YES,
+                        Objects.equals(leader, view.leaderName()) ? Changed.MAYBE : Changed.YES,
                         sent.message() + "\nThe leader is " + leader)
                 : Results.done(sent.message());
     }

@@ -64,6 +64,7 @@ public record ClusterHealth(
     /// Judges a cluster. Has no side effects.
     ///
     /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     public static ClusterHealth of(HealthFacts facts) {
         return of(facts, null);
     }

@@ -238,7 +238,11 @@ class ClusterHealthTest {
         primary(
                 A,
                 "'tamada': {'alarms': [{'code': 'x', 'severity': 'warning', 'since': '2026-01-01T00:00:00Z'}]}");
-        standby(C, END, STREAMING + ", 'tamada': {'alarms': [{'message': 'a callback failed', 'severity': 'warning'}]}");
+        standby(
+                C,
+                END,
+                STREAMING
+                        + ", 'tamada': {'alarms': [{'message': 'a callback failed', 'severity': 'warning'}]}");
         assertThat(expect(State.DEGRADED, "a x", "c other").reasons().getFirst().alarm().since())
                 .isEqualTo(Instant.parse("2026-01-01T00:00:00Z"));
     }

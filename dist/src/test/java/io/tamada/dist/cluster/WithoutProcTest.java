@@ -10,6 +10,7 @@ import io.tamada.harness.Shell;
 import io.tamada.testkit.cluster.PostgresCluster;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +101,7 @@ class WithoutProcTest {
     }
 
     private static boolean listens(int port) {
-        try (Socket _ = new Socket("127.0.0.1", port)) {
+        try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return true;
         } catch (IOException _) {
             return false;

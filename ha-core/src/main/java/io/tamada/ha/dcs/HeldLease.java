@@ -16,6 +16,7 @@ public final class HeldLease {
     /// For the engine alone.
     ///
     /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     public HeldLease(LeaseKeeper keeper, LeaseGrant grant, long edgeNanos) {
         this.keeper = keeper;
         this.grant = grant;
