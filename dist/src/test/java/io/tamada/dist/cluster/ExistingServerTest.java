@@ -128,7 +128,8 @@ class ExistingServerTest {
                     return primary.rest().get("/patroni").body().contains("slots [by_hand]");
                 });
 
-        cluster.switchOver(primary, newcomer);
+        cluster.awaitSynchronousStandby();
+        cluster.switchOver(primary, cluster.synchronousStandbys().getFirst());
         cluster.awaitHealthy();
     }
 
