@@ -142,6 +142,10 @@ class MistakesTest {
         areTold(Map.of(primary, List.of("has diverged", "pg_rewind failed", "tamadactl reinit")));
 
         change(primary, "postgresql: {remove_data_directory_on_rewind_failure: true}");
+        Verdicts.awaitRecovery(cluster);
+        areTold(Map.of(primary, List.of("has lost commits", "transactions.txt")));
+
+        Files.move(Path.of(primary.data() + ".diverged"), folder.resolve("examined"));
         allIsWell();
         assertThat(primary.query("SELECT to_regclass('public.by_hand') IS NULL")).isEqualTo("t");
     }
