@@ -2,20 +2,17 @@ package io.tamada.client.internal.config;
 
 import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.internal.UrlHost;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.MemberStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.util.Map;
-import java.util.Set;
 
 /// Tells a member that is down from one that does not admit this client. Neither tries a
 /// configuration, but only the first is a reason to store it untried.
 final class DeniedTrial {
-    /// A member responds with 429 after many wrong passwords.
-    private static final Set<Integer> DENIALS = Set.of(401, 403, 429);
-
     private static final int CONNECT_MILLIS = 2000;
 
     private DeniedTrial() {}
@@ -27,7 +24,7 @@ final class DeniedTrial {
             return false;
         }
         if (replies.get(member) instanceof RestReply.Answered(int status, _, _)) {
-            return DENIALS.contains(status);
+            return ErrorCode.ofStatus(status) == ErrorCode.ACCESS_DENIED;
         }
         // A server that rejects a certificate may only close the connection. That is taken for a
         // fault of the member if another one has accepted the same certificate.
