@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 ///
 /// [#start()] and [#run()] throw [ClientException.InvalidRequest] if the request turns out to be
-/// invalid after all. The client's timeout begins anew with each of them.
+/// invalid after all. The client's timeout starts again with each of them.
 ///
 /// @param <P> what there is to show before the operation is confirmed
 public final class Operation<P> {

@@ -191,7 +191,7 @@ class ForeignSlotsRulesTest {
     }
 
     @Test
-    void a_logical_slot_that_is_declared_anew_is_created() {
+    void a_logical_slot_that_is_declared_again_is_created() {
         Given declared = primary(cluster().config("slots", FEED), Map.of("feed", LOGICAL));
         Given removed = primary(later(declared, cluster()), Map.of());
 

@@ -273,14 +273,14 @@ public abstract class DcsFaultsContract {
         proxy.slow(Duration.ofSeconds(3));
         assertThat(write(leader.store, "late", Precondition.absent(), shortly()))
                 .isInstanceOf(WriteResult.Unknown.class);
-        Duration patience = Duration.ofSeconds(40);
-        assertThat(leader.renews(within(patience))).isTrue();
+        Duration timeout = Duration.ofSeconds(40);
+        assertThat(leader.renews(within(timeout))).isTrue();
         proxy.slow(Duration.ZERO);
         Eventually.await("the lease is renewed", () -> leader.renews(soon()));
 
         // A first read can take several round trips, which the lease need not outlast.
         proxy.slow(Duration.ofSeconds(3));
-        assertThat(leader.reads(within(patience))).isTrue();
+        assertThat(leader.reads(within(timeout))).isTrue();
     }
 
     @Test
