@@ -9,6 +9,9 @@
 #
 # `tests TAGS PATTERN` selects by JUnit tags and by the path of the source. Of the parts with the same tags, the first
 # that matches gets the test, and the last gets the rest. So every test belongs to exactly one part.
+#
+# Each directory of cluster tests has a part. In the tier `all` most directories have too few tests to keep three JVMs
+# busy, so they share the part `clusters`.
 
 part latest-release     all   host       dev/releases --latest
 part ansible-lint       all   host       dev/ansible-lint
@@ -35,11 +38,11 @@ part long-simulation    full  background dev/simulate --check
 part unit               quick main       tests '!slow & !integration & !smoke & !full' . -Dtests.forks=1
 part smoke              quick beside     tests 'smoke & !full' "$(tagged smoke)" -Dtests.forks=1
 part slow-unit          all   main       tests 'slow & !integration & !smoke & !full' .
-part host-faults        all   beside     tests 'integration & !smoke & !full' '^dist/.*/HostFaultSweep'
+part host-faults        all   beside     tests 'integration & !smoke & !full' /dist/cluster/hostfault/
 part servers            all   main       tests 'integration & !smoke & !full' '^(?!dist/)'
-part console            all   main       tests 'integration & !smoke & !full' /Console
-part citus              all   main       tests 'integration & !smoke & !full' /Citus
-part latest-data        all   main       tests 'integration & !smoke & !full' /EarlierReleases
+part console            all   main       tests 'integration & !smoke & !full' /dist/cluster/console/
+part citus              all   main       tests 'integration & !smoke & !full' /dist/cluster/citus/
+part latest-data        all   main       tests 'integration & !smoke & !full' /dist/cluster/release/
 part clusters           all   main       tests 'integration & !smoke & !full' .
 part examples           all   main       dev/examples
 part latest-programs    all   main       dev/compatibility-test
@@ -48,19 +51,23 @@ part demo               all   main       ./demo --check
 part full-versions      full  main       tests full '^pg-manager/.*\dTest'
 part full-postgresql    full  main       tests full '^pg-manager/'
 part full-servers       full  main       tests full '^(?!dist/)'
-part full-failover      full  main       tests full '/(Failovers|Fencing|Watchdog|InterruptedPromotion|StalePosition|StrictFailover|StandbyChoice|Outages|DetachedVolume|PowerLoss)'
-part wrong-settings     full  main       tests full '/WrongSettings'
-part full-logins        full  main       tests full '/(Rehearsal|Logins)'
-part full-dcs           full  main       tests full '/(Kubernetes|Consul|StoreOutage|LongSilence|EarlyLeaseEnd|Observer)'
-part full-clients       full  main       tests full 'Jdbc|Pooler|ReadYourWrites|VirtualAddress|LogicalConsumer'
-part full-library       full  main       tests full '/(Embedded|ClusterClient|StandaloneJars)'
-part full-patroni       full  main       tests full 'Patroni|MixedCluster|Migration|DropIn'
-part full-backups       full  main       tests full '/(Backups|Disaster|Restore|MissingWal)'
-part full-upgrades      full  main       tests full 'Upgrade'
-part full-console       full  main       tests full '/Console'
-part full-citus         full  main       tests full '/Citus'
-part earlier-data       full  main       tests full '/EarlierReleases'
-part full-operations    full  main       tests full '.'
+part full-failover      full  main       tests full /dist/cluster/failover/
+part full-host          full  main       tests full /dist/cluster/host/
+part full-settings      full  main       tests full /dist/cluster/settings/
+part full-setup         full  main       tests full /dist/cluster/setup/
+part full-login         full  main       tests full /dist/cluster/login/
+part full-dcs           full  main       tests full /dist/cluster/dcs/
+part full-replication   full  main       tests full /dist/cluster/replication/
+part full-client        full  main       tests full /dist/cluster/client/
+part full-library       full  main       tests full /dist/cluster/library/
+part full-patroni       full  main       tests full /dist/cluster/patroni/
+part full-backup        full  main       tests full /dist/cluster/backup/
+part full-upgrade       full  main       tests full /dist/cluster/upgrade/
+part full-console       full  main       tests full /dist/cluster/console/
+part full-citus         full  main       tests full /dist/cluster/citus/
+part full-release       full  main       tests full /dist/cluster/release/
+part full-operations    full  main       tests full /dist/cluster/operations/
+part full-distribution  full  main       tests full .
 part pooler-demo        full  main       ./demo --pooler --check
 part upgrade-demo       full  main       ./demo --upgrade --check
 part chaos              full  main       dev/chaos --sync --seconds 45 --seed 1

@@ -1,0 +1,143 @@
+package io.tamada.dist.cluster.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.health.ClusterHealth;
+import io.tamada.dist.Programs;
+import io.tamada.dist.cluster.fixture.Clusters;
+import io.tamada.dist.cluster.fixture.Verdicts;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
+import io.tamada.harness.Timings;
+import io.tamada.testkit.internal.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A standby that is the only candidate, and that must not be promoted all the same.
+@Tag("integration")
+@Tag("full")
+class ElectionTest {
+    @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
+
+    private Cluster twoMembers(String dynamic) throws Exception {
+        ClusterBuilder builder =
+                clusters.in(folder)
+                        .members(2)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        .timings(new Timings(10, 1, 4));
+        Cluster cluster = builder.dynamic(dynamic).start();
+        cluster.awaitSynchronousStandby();
+        cluster.awaitPrimary().query("CREATE TABLE t (i int)");
+        return cluster;
+    }
+
+    /// Another namespace is an empty DCS.
+    private static void moveToEmptyDcs(Member member) throws IOException {
+        member.stop();
+        member.edit("namespace: /moved");
+        member.start();
+    }
+
+    private static void awaitRows(Member member, String count) {
+        Eventually.await(
+                count + " rows on " + member,
+                Cluster.TIMEOUT,
+                () -> member.query("SELECT count(*) FROM t").equals(count));
+    }
+
+    private static Member movedStandby(Cluster cluster) throws IOException {
+        Member standby = cluster.standbys().getFirst();
+        moveToEmptyDcs(standby);
+        Verdicts.await(standby, ClusterHealth.State.UNAVAILABLE, "leader_in_other_dcs");
+        return standby;
+    }
+
+    @Test
+    void aStandbyThatIsMovedToAnotherDcsFirstStreamsUntilThePrimaryFollows() throws Exception {
+        Cluster cluster = twoMembers("synchronous_mode: true");
+        Member primary = cluster.awaitPrimary();
+        Member standby = movedStandby(cluster);
+        primary.query("INSERT INTO t VALUES (1)");
+        awaitRows(standby, "1");
+        assertThat(standby.isPrimary()).isFalse();
+
+        moveToEmptyDcs(primary);
+
+        cluster.awaitHealthy();
+        awaitRows(cluster.awaitPrimary(), "1");
+    }
+
+    @Test
+    void itTakesOverWhenThePrimaryIsLostToo() throws Exception {
+        Cluster cluster = twoMembers("synchronous_mode: true");
+        Member primary = cluster.awaitPrimary();
+        Member standby = movedStandby(cluster);
+
+        primary.killHost();
+
+        cluster.awaitPrimaryAmong(List.of(standby));
+    }
+
+    @Test
+    void theAlarmsCommandMakesItAClusterOfItsOwn() throws Exception {
+        Cluster cluster = twoMembers("synchronous_mode: true");
+        Member standby = movedStandby(cluster);
+
+        Programs.tamada()
+                .control(
+                        standby,
+                        "",
+                        "failover",
+                        Cluster.SCOPE,
+                        "--candidate",
+                        standby.name(),
+                        "--force");
+
+        cluster.awaitPrimaryAmong(List.of(standby));
+    }
+
+    @Test
+    void aStandbyWhoseDiskWasSetBackIsNotPromoted() throws Exception {
+        Cluster cluster = twoMembers("{synchronous_mode: quorum, synchronous_mode_strict: true}");
+        Member primary = cluster.awaitPrimary();
+        Member standby = cluster.standbys().getFirst();
+        Path snapshot = folder.resolve("snapshot");
+        standby.stop();
+        assertThat(
+                        new ProcessBuilder(
+                                        "cp", "-a", standby.data().toString(), snapshot.toString())
+                                .start()
+                                .waitFor())
+                .isZero();
+        standby.start();
+        cluster.awaitHealthy();
+        primary.query("INSERT INTO t SELECT generate_series(1, 100)");
+        standby.stop();
+        Verdicts.await(primary, ClusterHealth.State.UNAVAILABLE, "commits_blocked");
+        Files.move(standby.data(), folder.resolve("replaced"));
+        Files.move(snapshot, standby.data());
+        primary.killHost();
+
+        standby.start();
+        Eventually.await(
+                "the refusal",
+                Cluster.TIMEOUT,
+                () ->
+                        standby.log()
+                                .contains(
+                                        "lacks WAL that the synchronous standbys have confirmed"));
+        primary.start();
+
+        cluster.awaitPrimaryAmong(List.of(primary));
+        awaitRows(standby, "100");
+    }
+}

@@ -1,0 +1,110 @@
+package io.tamada.dist.cluster.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.health.ClusterHealth.State;
+import io.tamada.dist.cluster.fixture.Clusters;
+import io.tamada.dist.cluster.fixture.Verdicts;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.Freezer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A former primary returns with a commit that its successor lacks.
+@Tag("integration")
+class LostCommitsTest {
+    private static final String INSERT = "INSERT INTO written VALUES (1)";
+
+    @RegisterExtension private final Clusters clusters = new Clusters();
+
+    @Test
+    void aDivergedMemberServesNoReadsAndItsCommitsOutlastAClone(@TempDir Path folder)
+            throws Exception {
+        Cluster cluster =
+                start(folder, "{synchronous_mode: false, postgresql: {use_pg_rewind: false}}");
+        Member former = cluster.awaitPrimary();
+        holdBackWal(former);
+        former.query(INSERT);
+        Member next = failOver(cluster, former);
+
+        Verdicts.await(next, State.DEGRADED, "data_diverged");
+        Eventually.await("queries", () -> former.rest().status("/health") == 200);
+        assertThat(former.query("SELECT count(*) FROM written")).isEqualTo("1");
+        for (String check :
+                List.of("/replica", "/replica?min_lsn=0/1", "/read-only", "/async", "/readiness")) {
+            assertThat(former.rest().status(check)).as(check).isEqualTo(503);
+        }
+
+        cluster.ctl("reinit", Cluster.SCOPE, former.name(), "--force", "--wait");
+        Eventually.await("reads", () -> former.rest().status("/replica") == 200);
+        Verdicts.await(next, State.DEGRADED, "commits_lost");
+        assertThat(saved(former)).singleElement().asString().endsWith(".lost");
+    }
+
+    @Test
+    void aCommitThatWaitedForItsStandbyRaisesNoAlarm(@TempDir Path folder) throws Exception {
+        Cluster cluster = start(folder, "{synchronous_mode: true, synchronous_mode_strict: true}");
+        cluster.awaitSynchronousStandby();
+        Member former = cluster.awaitPrimary();
+        Verdicts.awaitRehearsed(cluster);
+        holdBackWal(former);
+        Thread client =
+                Thread.ofPlatform()
+                        .start(() -> {
+                            try {
+                                former.query(INSERT);
+                            } catch (SQLException _) {
+                                // The host is lost while the commit waits.
+                            }
+                        });
+        Eventually.await(
+                "the commit waits",
+                () ->
+                        former.query(
+                                        "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+                                .equals("1"));
+        failOver(cluster, former);
+        client.join();
+
+        assertThat(Verdicts.awaitRecovery(cluster).toString()).doesNotContain("commits_lost");
+        assertThat(saved(former)).singleElement().asString().endsWith(".unconfirmed");
+    }
+
+    private Cluster start(Path folder, String dynamic) throws IOException {
+        return clusters.in(folder)
+                .members(2)
+                .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                .dynamic(dynamic)
+                .start();
+    }
+
+    private static void holdBackWal(Member primary) throws SQLException {
+        String sender =
+                primary.query("SELECT pid FROM pg_stat_replication WHERE state = 'streaming'");
+        Freezer.freeze(ProcessHandle.of(Long.parseLong(sender)).orElseThrow());
+    }
+
+    private static Member failOver(Cluster cluster, Member former) throws IOException {
+        former.killHost();
+        Member next = cluster.awaitPrimaryAmong(cluster.membersExcept(former));
+        former.start();
+        return next;
+    }
+
+    private static List<Path> saved(Member member) throws IOException {
+        try (Stream<Path> all = Files.list(Path.of(member.data() + ".diverged"))) {
+            return all.toList();
+        }
+    }
+}

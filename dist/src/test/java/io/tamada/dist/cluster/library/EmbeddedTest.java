@@ -1,0 +1,169 @@
+package io.tamada.dist.cluster.library;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dist.Programs;
+import io.tamada.dist.cluster.fixture.Backends;
+import io.tamada.dist.cluster.fixture.Clusters;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.harness.AcknowledgedWrites;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Member;
+import io.tamada.harness.Software;
+import io.tamada.harness.Timings;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.Freezer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Members inside an application, with exactly the jars that Maven resolves for the projects in
+/// `examples/backends`.
+@Tag("integration")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class EmbeddedTest {
+
+    private static final Path PROJECTS = Path.of("../examples/backends").toAbsolutePath();
+
+    @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
+
+    private Software application(String project, String main) throws IOException {
+        Path built = PROJECTS.resolve(project).resolve("target");
+        Path script =
+                Files.writeString(
+                        folder.resolve("application"),
+                        """
+                        #!/bin/sh
+                        exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -cp '%s/lib/*:%s/classes:%s' %s "$@"
+                        """
+                                .formatted(
+                                        System.getProperty("java.home"),
+                                        built,
+                                        built,
+                                        Path.of("target/test-classes").toAbsolutePath(),
+                                        main));
+        return new Software(
+                Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------")),
+                Programs.tamada().ctl());
+    }
+
+    private interface Ending {
+        void of(Member leader) throws Exception;
+    }
+
+    @Test
+    void howeverTheLeadersJvmEndsTwoServersNeverAcceptWritesAtOnce() throws Exception {
+        Software application = application("etcd", EmbeddedMember.class.getName());
+        Cluster cluster = on("etcd").members(2).timings(new Timings(15, 1, 7)).build();
+        for (Member member : cluster.members()) {
+            member.start(application);
+        }
+        List<Ending> endings =
+                List.of(
+                        EmbeddedTest::close,
+                        Member::terminate,
+                        Member::killAgent,
+                        leader -> Freezer.freeze(leader.agent().orElseThrow()));
+        for (Ending ending : endings) {
+            cluster.awaitHealthy();
+            Member old = cluster.awaitPrimary();
+            Member successor = cluster.membersExcept(old).getFirst();
+            AcknowledgedWrites writes = new AcknowledgedWrites(List.of(old));
+            long successorLeads;
+            try (writes) {
+                writes.awaitMore(1);
+                ending.of(old);
+                Eventually.await(
+                        successor + " has the leader key",
+                        () -> successor.rest().status("/leader") == 200);
+                successorLeads = new SystemTime().nanos();
+                assertThat(old.isPrimary()).isFalse();
+                cluster.awaitPrimaryAmong(List.of(successor));
+            }
+            assertThat(writes.commits())
+                    .noneMatch(commit -> commit.sentNanos() - successorLeads > 0);
+            old.killHost();
+            if (!ending.equals(endings.getLast())) {
+                old.start();
+            }
+        }
+    }
+
+    private static void close(Member leader) throws IOException {
+        long before = closings(leader);
+        Files.createFile(leader.configuration().resolveSibling("close"));
+        Eventually.await("close() returns", () -> closings(leader) > before);
+        assertThat(leader.postmaster()).isEmpty();
+    }
+
+    private static long closings(Member member) throws IOException {
+        return member.log().lines().filter("closed"::equals).count();
+    }
+
+    @Test
+    void oneBackendWorksAloneAndWithAllOthers() throws Exception {
+        eachBackendWorksAloneAndWithAllOthers("zookeeper");
+    }
+
+    /// The projects with etcd alone and with Raft alone are run by the first test and by
+    /// `dev/examples`.
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {"consul", "kubernetes", "etcd", "raft"})
+    void eachBackendWorksAloneAndWithAllOthers(String backend) throws Exception {
+        Cluster cluster = on(backend).members(1).build();
+        for (String project :
+                Files.exists(PROJECTS.resolve(backend)) && !backend.equals("etcd")
+                        ? List.of(backend, "all")
+                        : List.of("all")) {
+            Member member = leads(cluster, application(project, EmbeddedMember.class.getName()));
+            close(member);
+            member.killHost();
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {"consul", "zookeeper", "kubernetes", "etcd", "raft"})
+    void eachBackendWorksWithSpringBootsVersions(String backend) throws Exception {
+        Member member =
+                leads(
+                        on(backend).members(1).build(),
+                        application("spring-boot", "example.DatabaseApplication"));
+        Eventually.await(
+                "the job has run",
+                () ->
+                        member.log()
+                                .contains(
+                                        "Job on the primary: patroni_primary=1.0 {\"status\":\"UP\""));
+        assertThat(member.log()).contains("This member leads", "\"role\":\"primary\"");
+        member.stop();
+
+        assertThat(member.postmaster()).isEmpty();
+    }
+
+    private static Member leads(Cluster cluster, Software application) throws IOException {
+        Member member = cluster.members().getFirst();
+        member.start(application);
+        cluster.awaitPrimary();
+        assertThat(member.log())
+                .doesNotContain("without fencing", "NoClassDefFoundError", "NoSuchMethodError");
+        return member;
+    }
+
+    private ClusterBuilder on(String backend) throws Exception {
+        return Backends.on(backend, clusters, folder);
+    }
+}

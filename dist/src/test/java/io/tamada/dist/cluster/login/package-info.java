@@ -1,0 +1,5 @@
+/// Authentication and TLS.
+@NullMarked
+package io.tamada.dist.cluster.login;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,267 @@
+package io.tamada.dist.cluster.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dist.Programs;
+import io.tamada.dist.cluster.fixture.Clusters;
+import io.tamada.dist.cluster.fixture.Verdicts;
+import io.tamada.harness.AcknowledgedWrites;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
+import io.tamada.harness.Software;
+import io.tamada.harness.Sql;
+import io.tamada.harness.Workload;
+import io.tamada.testkit.internal.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A cluster that an earlier release created gets today's agents under a writer: member by member
+/// from the latest release, and all at once from any other.
+@Tag("integration")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class EarlierReleasesTest {
+
+    private static final String LATEST = "9e13c47e";
+    private static final String BEFORE_LATEST = "688215eb";
+
+    @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
+
+    @Test
+    void membersOfTheLatestReleaseAreUpgradedOneByOne() throws Exception {
+        upgradeOneByOne("raft");
+    }
+
+    @Test
+    @Tag("full")
+    void membersOfTheLatestReleaseAreUpgradedOneByOneOnEtcd() throws Exception {
+        upgradeOneByOne("etcd");
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @CsvSource({
+        "dacf4e4, raft",
+        "b232ac71, raft",
+        "3d4569e0, raft",
+        "a60fa198, raft",
+        "efcdcbed, raft",
+        "688215eb, raft",
+        "dacf4e4, etcd",
+        "b232ac71, etcd",
+        "3d4569e0, etcd",
+        "a60fa198, etcd",
+        "efcdcbed, etcd",
+        "688215eb, etcd"
+    })
+    void whatAnOlderReleaseStoredOpensAfterAllAgentsWereStopped(String commit, String dcs)
+            throws Exception {
+        Software old = Programs.release(commit);
+        Software today = Programs.tamada();
+        Cluster cluster = start(old, dcs);
+        Member promoted = cluster.synchronousStandbys().getFirst();
+        switchOver(cluster, old, promoted);
+        List<String> started = cluster.startTimes();
+        AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
+        try (writes) {
+            writes.awaitMore(5);
+            assertThat(old.control(promoted, "", "pause", "--wait").output()).contains("paused");
+            cluster.members().forEach(Member::stop);
+            writes.awaitMore(5);
+            for (Member member : cluster.members()) {
+                member.start(today);
+            }
+            Eventually.await("today's agent leads", Cluster.TIMEOUT, promoted::isPrimary);
+            cluster.ctl("resume", "--wait");
+            cluster.awaitHealthy();
+            assertThat(cluster.startTimes()).isEqualTo(started);
+            assertThat(today.control(promoted, "", "history").output()).contains(promoted.name());
+
+            cluster.awaitSynchronousStandby();
+            promoted.killHost();
+            cluster.awaitPrimaryAmong(cluster.membersExcept(promoted));
+            writes.awaitMore(5);
+            promoted.start(today);
+            Verdicts.awaitRecovery(cluster);
+        }
+        assertThat(writes.lost()).isEmpty();
+        assertThat(cluster.awaitPrimary().rest().read("/config")).contains("123456789");
+    }
+
+    /// The upgraded members are the majority of the embedded DCS, so the primary depends on them.
+    @Test
+    @Tag("full")
+    void aRollingUpgradeThatSkipsTheLatestReleaseRaisesAnAlarmAndStopsNothing() throws Exception {
+        Software today = Programs.tamada();
+        Cluster cluster = start(Programs.release(BEFORE_LATEST), "raft");
+        Member primary = cluster.awaitPrimary();
+        String started = primary.startTime();
+        List<Member> upgraded = cluster.membersExcept(primary);
+        for (Member member : upgraded) {
+            replace(cluster, member, today);
+        }
+        Member asked = upgraded.getFirst();
+        Eventually.await(
+                "the old member is named",
+                Cluster.TIMEOUT,
+                () ->
+                        today.control(asked, "", "list")
+                                .output()
+                                .contains(primary.name() + " runs tamada 0.5.0"));
+        assertThat(primary.startTime()).isEqualTo(started);
+
+        switchOver(cluster, today, asked);
+        replace(cluster, primary, today);
+        Eventually.await(
+                "the alarm ends",
+                Cluster.TIMEOUT,
+                () -> !today.control(asked, "", "list").output().contains("agent_too_old"));
+    }
+
+    private Cluster start(Software release, String dcs) throws Exception {
+        ClusterBuilder builder =
+                clusters.in(folder, release).superuserOverTcp().dynamic("synchronous_mode: true");
+        if (dcs.equals("etcd")) {
+            builder.dcs(Dcs.etcd(clusters.etcd(folder).port()));
+        }
+        Cluster cluster = builder.start();
+        cluster.configure(Map.of("maximum_lag_on_failover", 123456789));
+        cluster.awaitSynchronousStandby();
+        return cluster;
+    }
+
+    private void upgradeOneByOne(String dcs) throws Exception {
+        Software old = Programs.release(LATEST);
+        Software today = Programs.tamada();
+        Cluster cluster = start(old, dcs);
+        Member first = cluster.awaitPrimary();
+        Member upgraded = cluster.synchronousStandbys().getFirst();
+        AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
+        try (writes) {
+            writes.awaitMore(5);
+            replace(cluster, upgraded, today);
+            assertThat(upgraded.log()).doesNotContain("supports only members");
+
+            // Each release takes over from the other, on the other's command.
+            switchOver(cluster, old, upgraded);
+            writes.awaitMore(5);
+            switchOver(cluster, today, first);
+            writes.awaitMore(5);
+
+            // The last member of the earlier release leads when it is lost.
+            for (Member member : cluster.membersExcept(first)) {
+                if (!member.equals(upgraded)) {
+                    replace(cluster, member, today);
+                }
+            }
+            cluster.awaitSynchronousStandby();
+            first.killHost();
+            cluster.awaitPrimaryAmong(cluster.membersExcept(first));
+            writes.awaitMore(5);
+            first.start(today);
+            Verdicts.awaitRecovery(cluster);
+        }
+        assertThat(writes.lost()).isEmpty();
+        assertThat(cluster.awaitPrimary().rest().read("/config")).contains("123456789");
+        assertThat(today.control(first, "", "history").output()).contains(upgraded.name());
+    }
+
+    @Test
+    @Tag("full")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void aBusyClusterLosesALeaderOfEachReleaseWhileItIsMixed() throws Exception {
+        Software today = Programs.tamada();
+        Path archive = Files.createDirectory(folder.resolve("archive"));
+        Workload workload = new Workload(600);
+        Cluster cluster =
+                clusters.in(folder, Programs.release(LATEST))
+                        .dynamic("{synchronous_mode: quorum, synchronous_mode_strict: true}")
+                        .dynamic(
+                                "postgresql: {recovery_conf: {restore_command: 'sleep 0.1 && cp %s/%%f %%p'}}"
+                                        .formatted(archive))
+                        .parameters(workload.parameters())
+                        .parameters(
+                                "archive_mode: 'on'",
+                                "archive_command: 'sleep 0.1 && cp %%p %1$s/.%%f && mv %1$s/.%%f %1$s/%%f'"
+                                        .formatted(archive))
+                        .start();
+        Member first = cluster.awaitPrimary();
+        Member upgraded = cluster.standbys().getFirst();
+        Member last = cluster.standbys().getLast();
+        workload.fill(first);
+        AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
+        try (workload;
+                writes) {
+            workload.start(() -> Sql.connectToPrimary(cluster.members()));
+            writes.awaitMore(100);
+            replace(cluster, upgraded, today);
+            loseLeader(cluster, first, writes);
+
+            if (cluster.awaitPrimary().equals(last)) {
+                switchOver(cluster, today, upgraded);
+            }
+            loseLeader(cluster, upgraded, writes);
+            replace(cluster, last, today);
+            writes.awaitMore(100);
+        }
+        Verdicts.awaitRecovery(cluster);
+        assertThat(writes.lost()).isEmpty();
+        String balances = "SELECT sum(id::bigint * balance) FROM account";
+        for (Member member : cluster.members()) {
+            Eventually.await(
+                    member + " has the primary's rows",
+                    Cluster.TIMEOUT,
+                    () -> member.query(balances).equals(cluster.awaitPrimary().query(balances)));
+        }
+        assertThat(Long.parseLong(first.query(balances))).isPositive();
+    }
+
+    /// The host returns with today's agent.
+    private static void loseLeader(Cluster cluster, Member leader, AcknowledgedWrites writes)
+            throws IOException {
+        Eventually.await(
+                "both standbys are in the quorum",
+                Cluster.TIMEOUT,
+                () -> cluster.synchronousStandbys().size() == 2);
+        writes.awaitMore(100);
+        assertThat(cluster.awaitPrimary()).isEqualTo(leader);
+        leader.killHost();
+        cluster.awaitPrimaryAmong(cluster.membersExcept(leader));
+        writes.awaitMore(100);
+        leader.start(Programs.tamada());
+        cluster.awaitHealthy();
+    }
+
+    private static void replace(Cluster cluster, Member member, Software with) throws IOException {
+        member.stop();
+        member.start(with);
+        cluster.awaitHealthy();
+    }
+
+    private static void switchOver(Cluster cluster, Software tool, Member to) throws Exception {
+        cluster.awaitHealthy();
+        // Only a synchronous standby is a candidate.
+        cluster.configure(Map.of("synchronous_node_count", 2));
+        Eventually.await(
+                to + " is synchronous",
+                Cluster.TIMEOUT,
+                () -> cluster.synchronousStandbys().contains(to));
+        assertThat(tool.control(to, "", "switchover", "--candidate", to.name(), "--force").output())
+                .contains("Successfully switched over");
+        cluster.awaitPrimaryAmong(List.of(to));
+        cluster.awaitHealthy();
+    }
+}

@@ -1,0 +1,148 @@
+package io.tamada.dist.cluster.replication;
+
+import io.tamada.dist.cluster.fixture.Clusters;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
+import io.tamada.testkit.internal.EtcdServer;
+import io.tamada.testkit.internal.Eventually;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the agent knows about slots outlasts its own restart and the data of the DCS.
+@Tag("integration")
+class ConsumerSlotsTest {
+
+    private static final String SLOTS =
+            "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots";
+
+    @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
+
+    private static void awaitSlots(Member member, String names) {
+        Eventually.await(
+                member + " has the slots " + names,
+                Cluster.TIMEOUT,
+                () -> member.query(SLOTS).equals(names));
+    }
+
+    private static void awaitAlarm(Member member, String text) {
+        Eventually.await(
+                "the alarm " + text,
+                Cluster.TIMEOUT,
+                () -> member.rest().get("/patroni").body().contains(text));
+    }
+
+    @Test
+    void aConsumersSlotIsKeptUntilAnotherMemberLeads() throws Exception {
+        Cluster cluster =
+                clusters.in(folder)
+                        .members(2)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        .parameters("wal_level: logical")
+                        .dynamic("slots: {old: {type: physical}}")
+                        .start();
+        Member first = cluster.awaitPrimary();
+        Member second = cluster.membersExcept(first).getFirst();
+        awaitSlots(second, "old " + first.name());
+        first.query("SELECT pg_create_logical_replication_slot('feed', 'test_decoding')");
+        first.query("SELECT pg_create_physical_replication_slot('wal', true)");
+        awaitAlarm(first, "would lose the replication slots [feed, wal]");
+
+        second.stop();
+        cluster.configure(Collections.singletonMap("slots", null));
+        awaitSlots(first, "feed " + second.name() + " wal");
+        second.start();
+        awaitSlots(second, first.name());
+
+        second.query("SELECT pg_create_physical_replication_slot('reader', true)");
+        cluster.awaitHealthy();
+        cluster.switchOver(first, second);
+        awaitSlots(first, second.name());
+        awaitSlots(second, first.name() + " reader");
+    }
+
+    @Test
+    void aFormerPrimaryDropsSlotsThatAreNotOnItsRecord() throws Exception {
+        Cluster cluster =
+                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
+        cluster.awaitHealthy();
+        Member first = cluster.awaitPrimary();
+        Member second = cluster.membersExcept(first).getFirst();
+        first.query("SELECT pg_create_physical_replication_slot('wal', true)");
+
+        first.stop();
+        // As Patroni or an earlier release leaves it.
+        Files.deleteIfExists(first.data().resolve("tamada.slots"));
+        cluster.awaitPrimaryAmong(List.of(second));
+        first.start();
+
+        awaitSlots(first, second.name());
+    }
+
+    @Test
+    void aRestoreDoesNotCreateALogicalSlotThatItsBackupDoesNotList() throws Exception {
+        EtcdServer etcd = clusters.etcd(folder);
+        Cluster cluster =
+                clusters.in(folder)
+                        .members(1)
+                        .dcs(Dcs.etcd(etcd.port()))
+                        .parameters("wal_level: logical")
+                        .start();
+        Member primary = cluster.awaitPrimary();
+        Eventually.await(
+                "the data has the configuration",
+                () -> Files.exists(primary.data().resolve("patroni.dynamic.json")));
+        primary.stop();
+        Path backup = Files.move(primary.data(), primary.folder().resolve("backup"));
+        etcd.control("del", "--prefix", "/");
+
+        primary.edit(
+                """
+                bootstrap:
+                  method: restore
+                  restore: {command: 'cp -aT %s %s', no_params: true}
+                  dcs: {slots: {feed: {database: postgres, plugin: test_decoding}, wal: {type: physical}}}
+                """
+                        .formatted(backup, primary.data()));
+        primary.start();
+
+        awaitAlarm(primary, "logical_slot_lost");
+        awaitSlots(primary, "wal");
+    }
+
+    @Test
+    void aLostLogicalSlotIsNotCreatedAgainWithAnEmptiedDcs() throws Exception {
+        EtcdServer etcd = clusters.etcd(folder);
+        Cluster cluster =
+                clusters.in(folder)
+                        .members(1)
+                        .dcs(Dcs.etcd(etcd.port()))
+                        .parameters("wal_level: logical")
+                        .dynamic("slots: {feed: {database: postgres, plugin: test_decoding}}")
+                        .start();
+        Member primary = cluster.awaitPrimary();
+        Eventually.await(
+                "the slot is on record",
+                () ->
+                        Files.readString(primary.data().resolve("tamada.slots"))
+                                .contains("existed feed"));
+        primary.query("SELECT pg_drop_replication_slot('feed')");
+        awaitAlarm(primary, "logical_slot_lost");
+
+        primary.stop();
+        etcd.control("del", "--prefix", "/");
+        primary.start();
+
+        awaitAlarm(primary, "logical_slot_lost");
+        cluster.configure(Map.of("slots", Map.of("later", Map.of("type", "physical"))));
+        awaitSlots(primary, "later");
+    }
+}
