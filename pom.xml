@@ -754,7 +754,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The linters, which dev/lint runs. They compile into a directory of their own: Maven would skip classes that a build
+    <!-- The linters, which dev/lint/java runs. They compile into a directory of their own: Maven would skip classes that a build
          without them has left, and tests may be running on those. -->
     <profile>
       <id>lint</id>
@@ -956,7 +956,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- For dev/javadoc, which runs beside tests that use the build. -->
+    <!-- For dev/lint/javadoc, which runs beside tests that use the build. -->
     <profile>
       <id>javadoc</id>
       <build>

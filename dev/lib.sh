@@ -143,7 +143,7 @@ require_newer_postgresql() {
     export TAMADA_NEW_BIN_DIR
 }
 
-# find_releases [--latest]: sets `releases` to the commits that count as releases, and exports where dev/releases builds them.
+# find_releases [--latest]: sets `releases` to the commits that count as releases, and exports where dev/release/build-earlier builds them.
 # shellcheck disable=SC2120 # the option is optional
 find_releases() {
     releases=(dacf4e4 b232ac71 3d4569e0 a60fa198 efcdcbed 688215eb 9e13c47e)

@@ -13,22 +13,22 @@
 # Each directory of cluster tests has a part. In the tier `all` most directories have too few tests to keep three JVMs
 # busy, so they share the part `clusters`.
 
-part latest-release     all   host       dev/releases --latest
-part ansible-lint       all   host       dev/ansible-lint
-part releases           full  host       dev/releases
-part package            full  host       as_root dev/package-test getting-started two-members local-dcs agent-upgrade
-part first-year         full  host       as_root dev/package-test first-year existing-server
-part ansible            full  host       as_root dev/package-test ansible
-part image              full  host       as_root dev/image-test
-part kubernetes         full  host       as_root dev/kubernetes/test
-part power-loss         full  host       dev/power-test
+part latest-release     all   host       dev/release/build-earlier --latest
+part ansible-lint       all   host       dev/lint/ansible-lint
+part releases           full  host       dev/release/build-earlier
+part package            full  host       as_root dev/test/package getting-started two-members local-dcs agent-upgrade
+part first-year         full  host       as_root dev/test/package first-year existing-server
+part ansible            full  host       as_root dev/test/package ansible
+part image              full  host       as_root dev/test/image
+part kubernetes         full  host       as_root dev/test/kubernetes/test
+part power-loss         full  host       dev/test/power-loss
 part survival-delayed   full  host       as_root dev/chaos --survival --delay 20 --seconds 120 --seed 2
 part chaos-disks        full  host       as_root dev/chaos --disks --quorum --only 'power loss,disk frozen,site lost,standby stalled' --seconds 90 --seed 3
 
-part shellcheck         all   background dev/shellcheck
-part actionlint         all   background dev/actionlint
-part lint               all   background dev/lint
-part javadoc            all   background dev/javadoc
+part shellcheck         all   background dev/lint/shellcheck
+part actionlint         all   background dev/lint/actionlint
+part lint               all   background dev/lint/java
+part javadoc            all   background dev/lint/javadoc
 part simulation         all   background dev/simulate --check --hours 100
 part sweep              all   background dev/sweep --every 19
 part sample-sweep       all   background dev/sweep --every 13 --only '^(three|two)-members/.*/0ms/'
@@ -44,8 +44,8 @@ part console            all   main       tests 'integration & !smoke & !full' /d
 part citus              all   main       tests 'integration & !smoke & !full' /dist/cluster/citus/
 part latest-data        all   main       tests 'integration & !smoke & !full' /dist/cluster/release/
 part clusters           all   main       tests 'integration & !smoke & !full' .
-part examples           all   main       dev/examples
-part latest-programs    all   main       dev/compatibility-test
+part examples           all   main       dev/test/examples
+part latest-programs    all   main       dev/test/compatibility
 part demo               all   main       ./demo --check
 
 part full-versions      full  main       tests full '^pg-manager/.*\dTest'

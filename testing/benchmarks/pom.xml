@@ -13,7 +13,7 @@
   <artifactId>tamada-benchmarks</artifactId>
 
   <name>Tamada benchmarks</name>
-  <description>JMH microbenchmarks, run by dev/microbenchmark. Not published</description>
+  <description>JMH microbenchmarks, run by dev/bench/microbenchmark. Not published</description>
 
   <properties>
     <module.name>io.tamada.benchmarks</module.name>

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `tamada --generate-members`. `GeneratedClusterTest` and `dev/package-test` run clusters from its
+/// `tamada --generate-members`. `GeneratedClusterTest` and `dev/test/package` run clusters from its
 /// files.
 @Tag("integration")
 @Tag("full")

@@ -97,10 +97,13 @@ public final class Programs {
                 main.getName());
     }
 
-    /// An earlier release, which `dev/releases` builds; the test is skipped where it is not there.
+    /// An earlier release, which `dev/release/build-earlier` builds; the test is skipped where it
+    /// is not there.
     public static Software release(String commit) {
         Path tree = Path.of(System.getenv().getOrDefault("TAMADA_RELEASES", "/"), commit);
-        assumeTrue(Files.exists(tree.resolve(".built")), "dev/releases has not built " + commit);
+        assumeTrue(
+                Files.exists(tree.resolve(".built")),
+                "dev/release/build-earlier has not built " + commit);
         return Software.tamada(tree.resolve("dist/target/tamada"));
     }
 

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// No type is exported by accident. `dev/compatibility-test` checks that documented programs keep
+/// No type is exported by accident. `dev/test/compatibility` checks that documented programs keep
 /// working.
 class PublicApiTest {
 

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Runs many idle three-member clusters on one DCS, in one process, with the production engine and
-/// simulated PostgreSQL. Started by `dev/many-clusters`, which measures the DCS server.
+/// simulated PostgreSQL. Started by `dev/bench/many-clusters`, which measures the DCS server.
 ///
 /// Prints `ready` when every cluster has a leader. It then counts lost leases and measures the read
 /// latency until data arrives on standard input.

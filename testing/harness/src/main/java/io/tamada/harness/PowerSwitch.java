@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// Cuts the power of a member, which loses every write that was not flushed. That needs root, so
-/// `dev/power-test` provides a file system for each member and carries out the requests.
+/// `dev/test/power-loss` provides a file system for each member and carries out the requests.
 public final class PowerSwitch {
     private final Path root;
 
@@ -15,7 +15,7 @@ public final class PowerSwitch {
         this.root = root;
     }
 
-    /// Empty unless the tests run under `dev/power-test`.
+    /// Empty unless the tests run under `dev/test/power-loss`.
     public static Optional<PowerSwitch> find() {
         return Optional.ofNullable(System.getenv("TAMADA_TEST_DISKS"))
                 .map(Path::of)

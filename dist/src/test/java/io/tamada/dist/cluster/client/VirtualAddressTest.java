@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// With the distribution's configuration for vip-manager, the host has the cluster's address while
-/// its member leads. keepalived's configuration needs root, so `dev/package-test` runs it.
+/// its member leads. keepalived's configuration needs root, so `dev/test/package` runs it.
 @Tag("integration")
 @Tag("full")
 class VirtualAddressTest {

@@ -118,7 +118,7 @@ class EmbeddedTest {
     }
 
     /// The projects with etcd alone and with Raft alone are run by the first test and by
-    /// `dev/examples`.
+    /// `dev/test/examples`.
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"consul", "kubernetes", "etcd", "raft"})

@@ -41,7 +41,7 @@ class PowerLossTest {
 
     @BeforeEach
     void findDisks() throws IOException {
-        assumeTrue(PowerSwitch.find().isPresent(), "run by dev/power-test");
+        assumeTrue(PowerSwitch.find().isPresent(), "run by dev/test/power-loss");
         power = PowerSwitch.find().orElseThrow();
         builder =
                 clusters.in(power.newCluster())

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /// Lists the classes that agents use to bootstrap, clone and switch over, and those of `tamadactl`,
-/// on the embedded DCS and on etcd. Started by the script `dev/class-list`.
+/// on the embedded DCS and on etcd. Started by the script `dev/release/class-list`.
 @NullMarked
 public final class ClassList {
 

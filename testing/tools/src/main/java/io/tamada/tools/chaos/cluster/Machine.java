@@ -174,7 +174,7 @@ public final class Machine {
         empty(disk());
     }
 
-    /// Runs an action of `dev/disk`.
+    /// Runs an action of `dev/support/disk`.
     public void loopDisk(String action) throws IOException, InterruptedException {
         Shell.PLAIN.run(
                 List.of(),
