@@ -34,6 +34,7 @@ part sweep              all   background dev/sweep --every 19
 part sample-sweep       all   background dev/sweep --every 13 --only '^(three|two)-members/.*/0ms/'
 part long-sweep         full  background dev/sweep
 part long-simulation    full  background dev/simulate --check
+part mutants            full  background dev/simulate --mutants --check
 
 part unit               quick main       tests '!slow & !integration & !smoke & !full' . -Dtests.forks=1
 part smoke              quick beside     tests 'smoke & !full' "$(tagged smoke)" -Dtests.forks=1

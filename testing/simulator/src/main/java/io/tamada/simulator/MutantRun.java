@@ -18,13 +18,16 @@ final class MutantRun {
     /// @param seeds the number of seeds run until the mutant was caught, or in total if it survived
     record Result(Variant mutant, @Nullable Verdict caught, long seeds, double hours) {}
 
-    /// Runs all mutants; true if none survives that is not known to be elusive.
+    /// Runs the mutants; true if none survives that is not known to be elusive. `--check` leaves
+    /// out the elusive ones, which would use up their hours and cannot change the result.
     static boolean all(SimulatorOptions options) throws InterruptedException {
         // Start the slowest first.
         Queue<Variant> waiting =
                 Mutants.all().stream()
+                        .filter(m -> !options.check() || Mutants.whyElusive(m).isEmpty())
                         .sorted(Comparator.comparing(m -> Mutants.whyElusive(m).isEmpty()))
                         .collect(Collectors.toCollection(ArrayDeque::new));
+        int total = waiting.size();
         List<Result> results = new ArrayList<>();
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < options.jobs(); i++) {
@@ -37,9 +40,12 @@ final class MutantRun {
             worker.join();
         }
         long caught = results.stream().filter(r -> r.caught() != null).count();
-        System.out.printf(Locale.ROOT, "%d of %d mutants caught%n", caught, results.size());
-        return results.stream()
-                .allMatch(r -> r.caught() != null || !Mutants.whyElusive(r.mutant()).isEmpty());
+        System.out.printf(Locale.ROOT, "%d of %d mutants caught%n", caught, total);
+        // A mutant has no result if an exception ended its worker.
+        return results.size() == total
+                && results.stream()
+                        .allMatch(r ->
+                                r.caught() != null || !Mutants.whyElusive(r.mutant()).isEmpty());
     }
 
     private static void work(

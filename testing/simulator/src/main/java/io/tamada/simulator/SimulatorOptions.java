@@ -47,7 +47,8 @@ record SimulatorOptions(
               --until-failure   stop at the first invariant violation
               --jobs N          parallel simulations (default: the number of CPUs)
               --check           run seeds from 1 for 2000 cluster-hours unless --hours follows
-              --mutants         run the deliberately faulty policies and report which are caught
+              --mutants         run the deliberately faulty policies and report which are caught;
+                                with --check, only those that random faults must expose
               --mutant NAME     run this faulty policy instead of the production one
             """;
 
