@@ -81,6 +81,11 @@ public final class HaAgent implements HaNode, AutoCloseable {
     }
 
     @Override
+    public boolean isTerminating() {
+        return engine.isTerminating();
+    }
+
+    @Override
     public boolean isFenced() {
         return context.watchdog().isFencing();
     }

@@ -71,6 +71,12 @@ public interface HaNode {
 
     TimeSource time();
 
+    /// Whether the agent has begun to close its clients. Requests to the DCS and to other members
+    /// then fail, which says nothing about them.
+    default boolean isTerminating() {
+        return false;
+    }
+
     /// Whether a lease guard or a watchdog would stop PostgreSQL if this process were killed or
     /// frozen now.
     default boolean isFenced() {

@@ -2,6 +2,7 @@ package io.tamada.ha;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /// One decision: its input, the rule that fired, the rejected alternatives and the outcome.
 ///
@@ -15,6 +16,7 @@ import java.util.List;
 ///   leader race
 /// @param outcome the result of executing the decision
 /// @param times the number of consecutive HA cycles with the same decision
+/// @param facts codes for programs, such as the `former_leader` of an election
 public record JournalEntry(
         long sequence,
         Instant at,
@@ -23,9 +25,11 @@ public record JournalEntry(
         String decision,
         List<String> because,
         String outcome,
-        int times) {
+        int times,
+        Map<String, String> facts) {
 
     public JournalEntry {
         because = List.copyOf(because);
+        facts = Map.copyOf(facts);
     }
 }

@@ -304,7 +304,8 @@ class RestServerTest {
                             "hold",
                             List.of("why"),
                             "done",
-                            i));
+                            i,
+                            Map.of()));
         }
         assertThat(RawHttp.get(address, "/journal?since=2").body())
                 .isEqualTo(

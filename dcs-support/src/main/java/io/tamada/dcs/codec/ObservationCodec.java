@@ -11,6 +11,7 @@ import io.tamada.ha.port.PostgresFacts;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Converts HA decisions and their inputs to and from JSON trees, for journal dumps.
@@ -73,6 +74,9 @@ public final class ObservationCodec {
         result.put("because", entry.because());
         result.put("outcome", entry.outcome());
         result.put("times", entry.times());
+        if (!entry.facts().isEmpty()) {
+            result.put("facts", new TreeMap<>(entry.facts()));
+        }
         return result;
     }
 

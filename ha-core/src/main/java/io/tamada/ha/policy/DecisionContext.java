@@ -30,8 +30,10 @@ import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -47,6 +49,7 @@ public final class DecisionContext {
     public final Memory.Draft memory;
     private final List<String> because = new ArrayList<>();
     private final Set<String> warnings = new HashSet<>();
+    private final Map<String, String> facts = new HashMap<>();
     private String says = "";
 
     DecisionContext(Observation seen) {
@@ -125,6 +128,11 @@ public final class DecisionContext {
     /// Records why an alternative was rejected.
     public void because(String sentence) {
         because.add(sentence);
+    }
+
+    /// Records a code in the journal, for programs.
+    public void fact(String key, String value) {
+        facts.put(key, value);
     }
 
     /// The same for a rule that ends without a decision.
@@ -225,7 +233,7 @@ public final class DecisionContext {
 
     Step step(Decision decision) {
         String text = says.isEmpty() ? decision.rule().sentence(me()) : says;
-        return new Step(decision, memory.build(), text, because, warnings);
+        return new Step(decision, memory.build(), text, because, warnings, facts);
     }
 
     /// Whether the rule has not fired in this HA cycle.

@@ -68,6 +68,7 @@ public final class Engine {
 
     private volatile long lastCycleNanos;
     private volatile boolean leaving;
+    private volatile boolean terminating;
 
     /// When the DCS last reported a change that may not have started an HA cycle.
     private volatile @Nullable Long membersChangedNanos;
@@ -240,6 +241,7 @@ public final class Engine {
         close(context.watchdog()::close);
         // A control may still read the DCS while it closes.
         close(context.postgres()::close);
+        terminating = true;
         close(context.peers()::close);
         close(context.store()::close);
         ended.complete(code);
@@ -301,6 +303,10 @@ public final class Engine {
         leaving = true;
         observer.leave();
         context.mailbox().post(WakeReason.SHUTDOWN);
+    }
+
+    public boolean isTerminating() {
+        return terminating;
     }
 
     /// Aborts the engine, but first lets a requested shutdown finish.

@@ -93,7 +93,8 @@ final class Journal {
                         Abridged.text(step.says()),
                         reasons(step),
                         Abridged.text(outcome),
-                        1);
+                        1,
+                        step.facts());
         add(entries, entry, MOST);
         last = entry;
         RecordedDecision decision = new RecordedDecision(entry, seen);
@@ -125,7 +126,8 @@ final class Journal {
                 Abridged.text(step.says()),
                 before.because(),
                 Abridged.text(outcome),
-                before.times() + 1);
+                before.times() + 1,
+                before.facts());
     }
 
     private static <T> void add(Deque<T> all, T item, int most) {

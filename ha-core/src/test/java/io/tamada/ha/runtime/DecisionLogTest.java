@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -97,7 +98,7 @@ class DecisionLogTest {
 
     private static Step step(Decision decision, String message, String... reasons) {
         Set<String> warnings = Set.of("ALARM: no WAL");
-        return new Step(decision, Memory.EMPTY, message, List.of(reasons), warnings);
+        return new Step(decision, Memory.EMPTY, message, List.of(reasons), warnings, Map.of());
     }
 
     private void runCycle(Watchdog watchdog, Step... steps) throws InterruptedException {

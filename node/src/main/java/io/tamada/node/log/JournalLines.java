@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -88,6 +89,10 @@ final class JournalLines {
                 map.get("because") instanceof List<?> list
                         ? list.stream().map(String::valueOf).toList()
                         : List.of();
+        Map<String, String> facts = new HashMap<>();
+        if (map.get("facts") instanceof Map<?, ?> stored) {
+            stored.forEach((key, value) -> facts.put(String.valueOf(key), String.valueOf(value)));
+        }
         return new JournalEntry(
                 Math.max(previous + 1, map.get("sequence") instanceof Number n ? n.longValue() : 0),
                 Instant.parse(text(map, "at")),
@@ -96,7 +101,8 @@ final class JournalLines {
                 text(map, "decision"),
                 because,
                 text(map, "outcome"),
-                map.get("times") instanceof Number n ? n.intValue() : 1);
+                map.get("times") instanceof Number n ? n.intValue() : 1,
+                facts);
     }
 
     private static String text(Map<?, ?> map, String key) {

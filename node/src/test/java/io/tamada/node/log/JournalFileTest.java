@@ -79,7 +79,8 @@ class JournalFileTest {
                         step.says(),
                         List.of(because),
                         "done",
-                        1),
+                        1,
+                        Map.of("former_leader", "pg0")),
                 seen);
     }
 

@@ -10,6 +10,7 @@ import java.time.OffsetDateTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Formats the journal as JSON, oldest entry first. Has no side effects.
@@ -96,6 +97,9 @@ public final class JournalJson {
         result.put("because", entry.because());
         result.put("outcome", entry.outcome());
         result.put("times", entry.times());
+        if (!entry.facts().isEmpty()) {
+            result.put("facts", new TreeMap<>(entry.facts()));
+        }
         return result;
     }
 }

@@ -244,7 +244,6 @@ record LeaderRace(
         }
         MemberName shutDown = shutDown(formerLeader);
         if (shutDown != null) {
-            // `why` and the console read this while the former leader's journal is not available.
             d.because(shutDown + " was the leader and has shut down");
         }
         notCompared(peers, shutDown);
@@ -384,10 +383,7 @@ record LeaderRace(
             return question;
         }
         ElectionState.winsUnder(d, view.failover() == null ? null : view.failover().revision());
-        if (ElectionRules.dueRequest(view, d) instanceof FailoverRequest.Switchover) {
-            // The console reads this when the former leader's journal is gone.
-            d.because("a switchover was requested");
-        }
+        recordFacts();
         Decision lease = Votes.forLease(d, d.storedView(), Rule.WIN_RACE);
         if (lease instanceof Decision.Coordinate) {
             LeaseState.trust(d);
@@ -396,6 +392,25 @@ record LeaderRace(
                     d, farAhead == null ? null : AbandonedWal.of(d, farAhead, standby.position()));
         }
         return lease == null ? Votes.tooFew(d, d.storedView()) : lease;
+    }
+
+    private void recordFacts() {
+        MemberName former = ElectionRules.formerLeader(d, view);
+        FailoverRequest due = ElectionRules.dueRequest(view, d);
+        // A request that an earlier winner has not cleared is not the cause of this election.
+        if (due instanceof FailoverRequest.Switchover(MemberName from, _, _, _)
+                && (former == null || former.equals(from))) {
+            former = from;
+            d.because("a switchover was requested");
+            d.fact(ElectionFacts.CAUSE, ElectionFacts.SWITCHOVER);
+        } else if (due instanceof FailoverRequest.Failover(MemberName to) && to.equals(d.me())) {
+            d.fact(ElectionFacts.CAUSE, ElectionFacts.MANUAL_FAILOVER);
+        } else if (shutDown(former) != null) {
+            d.fact(ElectionFacts.CAUSE, ElectionFacts.SHUTDOWN);
+        }
+        if (former != null) {
+            d.fact(ElectionFacts.FORMER_LEADER, former.value());
+        }
     }
 
     private Decision notBest(String reason) {
