@@ -101,12 +101,16 @@ open module io.tamada.ha {
             io.tamada.simulator,
             io.tamada.testkit;
     exports io.tamada.ha.limits to
+            io.tamada.agent,
             io.tamada.client,
             io.tamada.configuration,
             io.tamada.ctl,
+            io.tamada.dcs,
+            io.tamada.dcs.kubernetes,
             io.tamada.node,
             io.tamada.pg,
-            io.tamada.rest;
+            io.tamada.rest,
+            io.tamada.testkit;
     exports io.tamada.ha.settings to
             io.tamada.agent,
             io.tamada.citus,

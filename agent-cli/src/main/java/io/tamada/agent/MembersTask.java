@@ -4,6 +4,7 @@ import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.GivenSettings;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
@@ -92,7 +93,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                 """
                         .formatted(name);
         Map<String, String> files =
-                texts(MemberFiles.founding(sample, dcs, hosts), preface + Files.readString(file));
+                texts(MemberFiles.founding(sample, dcs, hosts), preface + Input.text(file));
         if (tls) {
             files.putAll(new MemberCertificates(new SystemTime()).founding(hosts));
         }
@@ -116,7 +117,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                     .forEach(host -> host.requireOtherSlotThan(name));
         }
         Map<String, String> files =
-                texts(joining, Files.isRegularFile(file) ? Files.readString(file) : "");
+                texts(joining, Files.isRegularFile(file) ? Input.text(file) : "");
         List<String> expected = TlsSettings.certificates(member, dcs);
         boolean tls = Objects.requireNonNullElse(request.tls(), !expected.isEmpty());
         if (tls) {

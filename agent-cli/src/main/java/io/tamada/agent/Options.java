@@ -1,5 +1,6 @@
 package io.tamada.agent;
 
+import io.tamada.ha.limits.Input;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -139,6 +140,11 @@ record Options(
     ///
     /// @throws UsageException if they are invalid
     static Options parse(List<String> arguments) throws UsageException {
+        for (int i = 0; i < arguments.size(); i++) {
+            if (Input.isGarbled(arguments.get(i))) {
+                throw new UsageException("argument " + (i + 1) + ": " + Input.GARBLED);
+            }
+        }
         Set<Task> tasks = EnumSet.noneOf(Task.class);
         List<String> words = new ArrayList<>();
         Map<String, String> values = new HashMap<>();

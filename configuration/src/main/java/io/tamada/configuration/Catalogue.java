@@ -98,6 +98,15 @@ public final class Catalogue {
 
     /// Returns the setting at a path of the local file.
     public Optional<Setting> local(List<String> path) {
+        return branch(path).map(found -> found.setting);
+    }
+
+    /// Returns the keys that are known directly below a path of the local file.
+    Set<String> childrenOf(List<String> path) {
+        return branch(path).map(found -> found.children.keySet()).orElse(Set.of());
+    }
+
+    private Optional<Branch> branch(List<String> path) {
         Branch here = localRoot;
         for (String key : path) {
             here = here.children.get(key);
@@ -105,7 +114,7 @@ public final class Catalogue {
                 return Optional.empty();
             }
         }
-        return Optional.ofNullable(here.setting);
+        return Optional.of(here);
     }
 
     /// Returns the DCS section to use: the first configured one in alphabetical order, or null if

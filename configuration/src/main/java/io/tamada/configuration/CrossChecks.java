@@ -48,6 +48,7 @@ final class CrossChecks {
         pair("tags", "nofailover", "failover_priority");
         pair("tags", "nosync", "sync_priority");
         pairOfBoth("restapi", "authentication", "username", "password");
+        logins();
         clientCertificates();
         standbyCluster();
         citus();
@@ -170,6 +171,24 @@ final class CrossChecks {
         }
     }
 
+    /// libpq's programs and a standby get their login from a password file, which has one line for
+    /// each login and no way to write a line break.
+    private void logins() {
+        for (String user : PostgresSettingsList.USERS) {
+            for (String key : List.of("username", "password")) {
+                String[] path = {"postgresql", "authentication", user, key};
+                String value = text(path);
+                if (value != null
+                        && value.chars().anyMatch(c -> c == '\n' || c == '\r' || c == 0)) {
+                    findings.refuse(
+                            place(path),
+                            String.join(".", path),
+                            "contains a line break or a null character, which libpq's password file cannot hold; remove it (echo and a YAML block add a line break at the end)");
+                }
+            }
+        }
+    }
+
     private void clientCertificates() {
         String mode = text("restapi", "verify_client");
         if (mode == null || mode.equalsIgnoreCase("none")) {
@@ -181,6 +200,9 @@ final class CrossChecks {
         } else if (text("restapi", "cafile") == null) {
             problem =
                     "no client certificate is trusted, so every request that requires one is rejected; set restapi.cafile";
+        } else if (mode.equalsIgnoreCase("required") && text("ctl", "certfile") == null) {
+            problem =
+                    "this member has no client certificate, so members with this setting reject its requests and no switchover works; set ctl.certfile";
         }
         if (problem != null) {
             findings.invalid(place("restapi", "verify_client"), "restapi.verify_client", problem);

@@ -1,6 +1,7 @@
 package io.tamada.configuration;
 
 import io.tamada.configuration.PlacedDocument.Spot;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
 import java.util.ArrayList;
@@ -102,6 +103,10 @@ public final class Environment {
                     Setting setting = known.get(ALIASES.getOrDefault(name, name));
                     if (setting == null) {
                         unknown(prefix, name, findings);
+                        return;
+                    }
+                    if (Input.isGarbled(text)) {
+                        findings.refuse(Place.variable(variable), "", Input.GARBLED);
                         return;
                     }
                     Object value = usable(variable, setting, text, findings);

@@ -1,5 +1,7 @@
 package io.tamada.configuration;
 
+import io.tamada.ha.limits.Input;
+
 /// Tracks the size of one configuration against the input limits.
 ///
 /// The files of a directory share the limits, and an alias counts as the value that it refers to.
@@ -7,9 +9,9 @@ package io.tamada.configuration;
 final class InputLimits {
 
     static final int FILES_MAX = 1_000;
-    static final int BYTES_MAX = 4_000_000;
-    static final int VALUES_MAX = 100_000;
-    static final int DEPTH_MAX = 50;
+    static final int BYTES_MAX = Input.BYTES_MAX;
+    static final int VALUES_MAX = Input.VALUES_MAX;
+    static final int DEPTH_MAX = Input.DEPTH_MAX;
 
     /// The YAML scanner's time per line is quadratic in the line length.
     static final int LINE_MAX = 500_000;

@@ -1,11 +1,9 @@
 package io.tamada.configuration;
 
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -74,6 +72,11 @@ final class LocalSources {
             return over.document().root().isEmpty() ? own : own.patched(over);
         }
         Optional<Map.Entry<String, String>> document = environment.document();
+        if (document.isPresent() && Input.isGarbled(document.get().getValue())) {
+            Place place = Place.variable(document.get().getKey());
+            findings.refuse(place, "", Input.GARBLED);
+            return PlacedDocument.empty(place);
+        }
         return document.isPresent()
                 ? YamlReader.mapping(
                         "environment variable " + document.get().getKey(),
@@ -116,7 +119,7 @@ final class LocalSources {
 
     private static PlacedDocument files(Path path, Findings findings) {
         Place place = Place.of(path.toString());
-        // False for a file in an inaccessible directory. InterpretedValue it then reports the
+        // False for a file in an inaccessible directory. Reading it then reports the
         // cause.
         if (Files.notExists(path)) {
             findings.refuse(place, "", "no such file or directory; check the configuration path");
@@ -159,27 +162,9 @@ final class LocalSources {
         String source = file.toString();
         Place place = Place.of(source);
         try {
-            // A pipe or device has no meaningful size, so the limit is enforced while interpreted.
-            byte[] bytes;
-            try (var in = Files.newInputStream(file)) {
-                bytes = in.readNBytes(InputLimits.BYTES_MAX + 1);
-            }
-            if (bytes.length > InputLimits.BYTES_MAX) {
-                findings.refuse(
-                        place,
-                        "",
-                        "the file is too large; the limit is " + InputLimits.BYTES_MAX + " bytes");
-                return PlacedDocument.empty(place);
-            }
-            String text =
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .onMalformedInput(CodingErrorAction.REPORT)
-                            .decode(ByteBuffer.wrap(bytes))
-                            .toString();
-            return YamlReader.mapping(source, text, findings, limits);
-        } catch (CharacterCodingException e) {
-            findings.refuse(place, "", "the file is not valid UTF-8; convert it to UTF-8");
+            return YamlReader.mapping(source, Input.text(file), findings, limits);
+        } catch (Input.Refused e) {
+            findings.refuse(place, "", "the file is " + Errors.text(e));
         } catch (IOException e) {
             findings.refuse(place, "", "cannot read the file: " + reason(e));
         }

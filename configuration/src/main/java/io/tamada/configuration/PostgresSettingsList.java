@@ -32,7 +32,7 @@ final class PostgresSettingsList {
                     "pg_isready",
                     "pg_rewind");
 
-    private static final List<String> USERS = List.of("superuser", "replication", "rewind");
+    static final List<String> USERS = List.of("superuser", "replication", "rewind");
     private static final List<String> CONNECTION_OPTIONS =
             List.of(
                     "sslmode",

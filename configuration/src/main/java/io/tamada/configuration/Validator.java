@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks a local configuration against the catalogue for unknown, misplaced and missing keys.
@@ -58,7 +59,7 @@ final class Validator {
                 SharedParameters.misplaced(Catalogue.inLayer(here))
                         .ifPresent(why -> findings.notice(local.keyOf(here), name(here), why));
             } else if (!own.contains(key)) {
-                unknown(branch, key, here);
+                unknown(branch, key, value, here);
             }
         });
     }
@@ -80,13 +81,20 @@ final class Validator {
         }
     }
 
-    private void unknown(Branch branch, String key, List<String> path) {
+    private void unknown(Branch branch, String key, @Nullable Object value, List<String> path) {
         Place place = local.keyOf(path);
-        String shown = shownName(branch, path);
+        String shown = shownName(branch, value, path);
+        Optional<String> section = misindented(key, value, path);
         Optional<String> elsewhere = correctLocation(key, path);
         Optional<String> nearest = NearestName.of(key, branch.children.keySet());
         if (elsewhere.isPresent()) {
             findings.notice(place, shown, "has no effect here; move it to " + elsewhere.get());
+        } else if (section.isPresent()) {
+            findings.invalid(
+                    place,
+                    shown,
+                    "has no effect here; correct the indentation, so that it becomes "
+                            + section.get());
         } else if (branch.children.keySet().stream().anyMatch(name -> key.startsWith(name + "."))) {
             findings.invalid(
                     place, shown, "a key with dots has no effect; write it as nested keys");
@@ -122,17 +130,44 @@ final class Validator {
         return !unused && local.document().at(setting.path().toArray(String[]::new)) == null;
     }
 
-    /// A key next to a secret, or one that contains a secret's name, may be a mistyped line that
-    /// includes the secret itself.
-    private String shownName(Branch branch, List<String> path) {
+    /// Returns the name of the section that this mapping would be at another indentation: further
+    /// out, or within a section beside it. A user's own data does not have that section's keys.
+    private Optional<String> misindented(String key, @Nullable Object value, List<String> path) {
+        if (!(value instanceof Map<?, ?> given)) {
+            return Optional.empty();
+        }
+        int outermost = Catalogue.isDynamic(path) ? Catalogue.FIRST_DYNAMIC.size() : 0;
+        List<String> parent = path.subList(0, path.size() - 1);
+        List<List<String>> homes = new ArrayList<>();
+        for (int depth = parent.size() - 1; depth >= outermost; depth--) {
+            homes.add(parent.subList(0, depth));
+        }
+        if (local.document().at(parent.toArray(String[]::new)) instanceof Map<?, ?> siblings) {
+            catalogue.childrenOf(parent).stream()
+                    .filter(siblings::containsKey)
+                    .forEach(sibling -> homes.add(with(parent, sibling)));
+        }
+        return homes.stream()
+                .map(home -> with(home, key))
+                .filter(meant -> catalogue.childrenOf(meant).stream().anyMatch(given::containsKey))
+                .map(Validator::name)
+                .findFirst();
+    }
+
+    private static List<String> with(List<String> path, String key) {
+        return Stream.concat(path.stream(), Stream.of(key)).toList();
+    }
+
+    /// A mistyped line can turn a secret into a key: `password:abc` into one that is not plain, and
+    /// `{password: ab,cd}` into one without a value. Such a key is known by its line only.
+    private String shownName(Branch branch, @Nullable Object value, List<String> path) {
         String key = path.getLast();
         boolean near = NearestName.of(key, branch.children.keySet()).isPresent();
         boolean besideSecret =
                 branch.children.values().stream()
                         .anyMatch(child -> child.setting != null && child.setting.secret());
-        boolean shown =
-                PLAIN_KEY.matcher(key).matches()
-                        && (near || !(besideSecret || Catalogue.looksSecret(key)));
+        boolean mayBeSecret = value == null && (besideSecret || Catalogue.looksSecret(key));
+        boolean shown = PLAIN_KEY.matcher(key).matches() && (near || !mayBeSecret);
         List<String> parent = path.subList(0, path.size() - 1);
         return shown ? name(path) : parent.isEmpty() ? "a key" : "a key in " + name(parent);
     }

@@ -3,9 +3,11 @@ package io.tamada.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.configuration.Finding.Severity;
+import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.testkit.internal.ShelfConfiguration;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +80,92 @@ class ValidatorTest {
 
         assertThat(found).extracting(Finding::severity).containsExactly(Severity.NOTICE);
         assertThat(found.getFirst().text()).isEqualTo("unknown key, ignored");
+    }
+
+    @Test
+    void anUnknownKeyBesideASecretIsNamedUnlessItMayBeAPartOfOne() {
+        assertThat(findings(changed("restapi:\n", "restapi:\n  colour: blue\n")))
+                .extracting(Finding::path)
+                .containsExactly("restapi.colour");
+        assertThat(findings(ShelfConfiguration.COMPLETE + "ctl: {keyfile_password: open,sesame}\n"))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.toString()).doesNotContain("sesame");
+                    assertThat(finding.place().line()).isPositive();
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "restapi:   | '  ctl: {certfile: /a.crt}'        | restapi.ctl        | ctl",
+                "bootstrap: | '  watchdog: {mode: required}'     | bootstrap.watchdog | watchdog",
+                "''         | 'callbacks: {on_start: /bin/true}' | callbacks          | postgresql.callbacks"
+            })
+    void aMisindentedSectionFailsValidation(String after, String line, String path, String meant) {
+        String yaml =
+                after.isEmpty()
+                        ? ShelfConfiguration.COMPLETE + line + "\n"
+                        : changed(after + "\n", after + "\n" + line + "\n");
+
+        assertThat(findings(yaml))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.severity()).isEqualTo(Severity.INVALID);
+                    assertThat(finding.path()).isEqualTo(path);
+                    assertThat(finding.text()).endsWith(" " + meant);
+                });
+    }
+
+    @Test
+    void aMemberThatRequiresClientCertificatesNeedsOneItself() {
+        String yaml =
+                changed(
+                        "restapi:\n",
+                        "restapi:\n  certfile: /a.crt\n  cafile: /ca.crt\n  verify_client: required\n");
+
+        assertThat(findings(yaml))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.severity()).isEqualTo(Severity.INVALID);
+                    assertThat(finding.text()).contains("set ctl.certfile");
+                });
+        assertThat(findings(yaml + "ctl: {certfile: /a.crt}\n")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REPLICATION_PASSWORD, 10", "SUPERUSER_PASSWORD, 13", "REWIND_USERNAME, 10"})
+    void aLoginWithALineBreakIsRefusedByName(String name, int end) {
+        String variable = "PATRONI_" + name;
+        Map<String, String> environment = Map.of(variable, "sesame" + (char) end);
+
+        assertThat(
+                        Configurations.read(directory, ShelfConfiguration.COMPLETE, environment)
+                                .findings())
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.severity()).isEqualTo(Severity.REFUSED);
+                    assertThat(finding.toString())
+                            .contains(variable, "line break")
+                            .doesNotContain("sesame");
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PATRONI_SCOPE", "PATRONI_CONFIGURATION"})
+    void aVariableThatWasNotUtf8IsRefused(String variable) {
+        String garbled = "m" + (char) 0xFFFD + "nchen";
+        var reader =
+                new ConfigurationReader(
+                        null,
+                        Map.of(variable, garbled),
+                        DcsProviders.visibleTo(getClass().getClassLoader()));
+
+        assertThat(reader.read().findings())
+                .singleElement()
+                .asString()
+                .contains(variable, "not valid UTF-8");
     }
 
     @Test

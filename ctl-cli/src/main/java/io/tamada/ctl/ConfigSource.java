@@ -3,9 +3,10 @@ package io.tamada.ctl;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.GivenSettings;
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
-import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -83,9 +84,9 @@ public record ConfigSource(Map<String, String> environment, Path home, DcsProvid
 
     public static String text(Path file) {
         try {
-            return Files.readString(file);
-        } catch (MalformedInputException e) {
-            throw new CtlError("%s: not valid UTF-8".formatted(file));
+            return Input.text(file);
+        } catch (Input.Refused e) {
+            throw new CtlError(file + ": " + Errors.text(e));
         } catch (IOException e) {
             throw new CtlError(
                     "%s: cannot read the file; check that it exists and is readable"

@@ -9,6 +9,7 @@ import io.tamada.ctl.command.Commands;
 import io.tamada.ctl.terminal.Console;
 import io.tamada.ctl.terminal.ConsoleWriter;
 import io.tamada.ctl.terminal.TerminalConsole;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.SystemTime;
 import java.io.PrintWriter;
@@ -48,7 +49,7 @@ public final class CtlMain implements Runnable {
     public static void main(String[] args) {
         ProcessName.adopt();
         NameCache.shorten();
-        Console console = new TerminalConsole(System.out, System.err);
+        Console console = new TerminalConsole(System.in, System.out, System.err);
         AtomicBoolean finished = new AtomicBoolean();
         Runtime.getRuntime()
                 .addShutdownHook(
@@ -88,6 +89,12 @@ public final class CtlMain implements Runnable {
     ///
     /// @return the exit code
     static int run(HostEnvironment host, String... args) {
+        for (int i = 0; i < args.length; i++) {
+            if (Input.isGarbled(args[i])) {
+                host.console().printError("Error: argument " + (i + 1) + ": " + Input.GARBLED);
+                return CommandLine.ExitCode.USAGE;
+            }
+        }
         CtlMain root = new CtlMain();
         try (Ctl ctl = new Ctl(host, root.options)) {
             CommandLine line = commandLine(root, ctl, args);
@@ -117,6 +124,8 @@ public final class CtlMain implements Runnable {
         line.setCaseInsensitiveEnumValuesAllowed(true);
         // An alias or a wrapper gives `-c`, and its caller gives it again. The last one counts.
         line.setOverwrittenOptionsAllowed(true);
+        // The library would replace an argument that starts with @ by the content of a file.
+        line.setExpandAtFiles(false);
         return line;
     }
 

@@ -274,6 +274,7 @@ class ListCommandTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Console console =
                 new TerminalConsole(
+                        System.in,
                         new PrintStream(closed, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8));
         HostEnvironment unread =

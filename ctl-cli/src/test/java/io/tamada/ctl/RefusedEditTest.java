@@ -1,9 +1,11 @@
 package io.tamada.ctl;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.client.ClusterClient;
 import io.tamada.client.Outcome;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,6 +58,21 @@ class RefusedEditTest {
         assertThat(bench.run("edit-config --force").code()).isEqualTo(1);
         assertThat(bench.asPatronictl().run("edit-config --force --replace " + file).code())
                 .isEqualTo(1);
+        assertThat(bench.valueOf("config")).isEqualTo(stored);
+    }
+
+    @Test
+    void inputThatIsGarbledOrBeyondALimitIsRefused() throws IOException {
+        String stored = bench.valueOf("config");
+        Path latin = Files.writeString(home.resolve("latin.yml"), "a: zürich", ISO_8859_1);
+        Path large = Files.write(home.resolve("dump.sql"), new byte[Input.BYTES_MAX + 1]);
+        String edit = "edit-config --force ";
+
+        assertThat(bench.run(edit + "--apply " + latin).err()).contains("not valid UTF-8");
+        assertThat(bench.run(edit + "--apply " + large).err()).contains("the limit is");
+        assertThat(bench.run(edit + "-s a=z" + (char) 0xFFFD).err()).contains("not valid UTF-8");
+        assertThat(bench.run(edit + "-s a" + ".a".repeat(50_000) + "=1").err())
+                .contains("the limit is 50 levels");
         assertThat(bench.valueOf("config")).isEqualTo(stored);
     }
 

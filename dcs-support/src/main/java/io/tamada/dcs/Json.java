@@ -5,6 +5,7 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.internal.Errors;
 import java.io.EOFException;
 import java.io.IOException;
@@ -23,21 +24,32 @@ import org.jspecify.annotations.Nullable;
 public final class Json {
 
     /// The maximum length of a document, in characters.
-    public static final int LENGTH_MAX = 16 << 20;
+    public static final int LENGTH_MAX = Input.BYTES_MAX;
 
-    /// The maximum nesting depth of a document.
-    public static final int DEPTH_MAX = 128;
+    /// The maximum nesting depth of a document. Trees are walked recursively, on a small stack.
+    public static final int DEPTH_MAX = 64;
 
     /// Integers with more digits are rejected, because converting them takes too long.
     private static final int DIGITS_MAX = 1000;
 
-    private Json() {}
+    private final JsonReader in;
+    private final int valuesMax;
+    private int values;
+
+    private Json(JsonReader in, int valuesMax) {
+        this.in = in;
+        this.valuesMax = valuesMax;
+    }
 
     /// Parses a text that contains exactly one JSON value. If a name occurs twice, the last value
     /// is used.
     ///
     /// @throws JsonException if the text is not strictly valid JSON; the message gives the position
     public static @Nullable Object parse(String text) {
+        return parse(text, Input.VALUES_MAX);
+    }
+
+    private static @Nullable Object parse(String text, int valuesMax) {
         if (text.length() > LENGTH_MAX) {
             throw new JsonException(
                     "JSON: "
@@ -50,7 +62,7 @@ public final class Json {
         reader.setStrictness(Strictness.STRICT);
         reader.setNestingLimit(DEPTH_MAX);
         try {
-            Object value = value(reader);
+            Object value = new Json(reader, valuesMax).value();
             if (reader.peek() != JsonToken.END_DOCUMENT) {
                 throw new JsonException("JSON: more than one value");
             }
@@ -66,9 +78,14 @@ public final class Json {
 
     /// Parses a text that contains one JSON object.
     ///
-    /// @throws JsonException as [#parse] does, and if the value is not an object
+    /// @throws JsonException as [#parse(String)] does, and if the value is not an object
     public static Map<String, @Nullable Object> parseObject(String text) {
-        Object value = parse(text);
+        return parseObject(text, Input.VALUES_MAX);
+    }
+
+    /// Like [#parseObject(String)], with another limit on the number of values.
+    public static Map<String, @Nullable Object> parseObject(String text, int valuesMax) {
+        Object value = parse(text, valuesMax);
         if (value instanceof Map<?, ?> map) {
             @SuppressWarnings("unchecked") // names are strings: see object()
             Map<String, @Nullable Object> typed = (Map<String, @Nullable Object>) map;
@@ -106,12 +123,15 @@ public final class Json {
         return new JsonPrinter(", ", ": ").print(tree);
     }
 
-    private static @Nullable Object value(JsonReader in) throws IOException {
+    private @Nullable Object value() throws IOException {
+        if (++values > valuesMax) {
+            throw new JsonException("JSON: too many values; the limit is " + valuesMax + " values");
+        }
         return switch (in.peek()) {
-            case BEGIN_OBJECT -> object(in);
-            case BEGIN_ARRAY -> list(in);
+            case BEGIN_OBJECT -> object();
+            case BEGIN_ARRAY -> list();
             case STRING -> in.nextString();
-            case NUMBER -> number(in);
+            case NUMBER -> number();
             case BOOLEAN -> in.nextBoolean();
             case NULL -> {
                 in.nextNull();
@@ -122,28 +142,28 @@ public final class Json {
         };
     }
 
-    private static Map<String, @Nullable Object> object(JsonReader in) throws IOException {
+    private Map<String, @Nullable Object> object() throws IOException {
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
         in.beginObject();
         while (in.hasNext()) {
             String name = in.nextName();
-            map.put(name, value(in));
+            map.put(name, value());
         }
         in.endObject();
         return map;
     }
 
-    private static List<@Nullable Object> list(JsonReader in) throws IOException {
+    private List<@Nullable Object> list() throws IOException {
         List<@Nullable Object> list = new ArrayList<>();
         in.beginArray();
         while (in.hasNext()) {
-            list.add(value(in));
+            list.add(value());
         }
         in.endArray();
         return list;
     }
 
-    private static Number number(JsonReader in) throws IOException {
+    private Number number() throws IOException {
         String text = in.nextString();
         if (isReal(text)) {
             double value = Double.parseDouble(text);

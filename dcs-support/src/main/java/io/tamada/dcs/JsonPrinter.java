@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// Serializes a tree as ASCII with the given separators.
 final class JsonPrinter {
 
+    /// Ends a tree that contains itself. A parsed document may be printed as a part of another.
+    private static final int DEPTH_MAX = Json.DEPTH_MAX + 8;
+
     private final String comma;
     private final String colon;
     private final StringBuilder out = new StringBuilder(256);
@@ -23,8 +26,8 @@ final class JsonPrinter {
     }
 
     private void value(@Nullable Object value, int depth) {
-        if (depth > Json.DEPTH_MAX) {
-            throw new IllegalArgumentException("JSON: nested deeper than " + Json.DEPTH_MAX);
+        if (depth > DEPTH_MAX) {
+            throw new IllegalArgumentException("JSON: nested deeper than " + DEPTH_MAX);
         }
         switch (value) {
             case null -> out.append("null");

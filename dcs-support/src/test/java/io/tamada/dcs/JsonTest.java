@@ -102,6 +102,14 @@ class JsonTest {
     }
 
     @Test
+    void the_number_of_values_is_limited() {
+        assertThat(Json.parseObject("{\"a\":[1]}", 3)).containsKey("a");
+        assertThatExceptionOfType(JsonException.class)
+                .isThrownBy(() -> Json.parseObject("{\"a\":[1,2]}", 3))
+                .withMessageContaining("the limit is 3 values");
+    }
+
+    @Test
     void an_object_is_told_from_everything_else() {
         assertThat(Json.parseObject("{\"a\":null}")).containsEntry("a", null);
         assertThatExceptionOfType(JsonException.class)

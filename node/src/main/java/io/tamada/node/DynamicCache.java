@@ -5,6 +5,7 @@ import io.tamada.dcs.JsonException;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
@@ -48,7 +49,7 @@ final class DynamicCache implements AutoCloseable {
 
     private ConfigHistory readHistory() {
         try {
-            return ConfigHistory.parse(Files.readString(dataDir.resolve(HISTORY)));
+            return ConfigHistory.parse(Input.text(dataDir.resolve(HISTORY)));
         } catch (IOException | JsonException e) {
             return ConfigHistory.EMPTY;
         }
@@ -70,7 +71,7 @@ final class DynamicCache implements AutoCloseable {
             if (!Files.exists(file)) {
                 return Optional.empty();
             }
-            ConfigDocument kept = ConfigDocument.of(Json.parseObject(Files.readString(file)));
+            ConfigDocument kept = ConfigDocument.of(Json.parseObject(Input.text(file)));
             return kept.root().isEmpty() ? Optional.empty() : Optional.of(kept);
         } catch (IOException | JsonException e) {
             LOG.log(

@@ -17,6 +17,7 @@ import io.tamada.ctl.output.YamlText;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ctl.terminal.Pager;
 import io.tamada.ha.limits.EmptyConfig;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -213,10 +214,14 @@ final class EditConfigCommand extends CtlCommand {
             if (equals < 1) {
                 throw new CtlError("Invalid parameter setting " + assignment);
             }
+            String path = assignment.substring(0, equals).strip();
+            if (path.split("\\.", -1).length > Input.DEPTH_MAX) {
+                throw new CtlError(
+                        "A setting is nested too deeply; the limit is %d levels"
+                                .formatted(Input.DEPTH_MAX));
+            }
             result =
-                    result.with(
-                            assignment.substring(0, equals).strip(),
-                            YamlText.parse(assignment.substring(equals + 1), assignment));
+                    result.with(path, YamlText.parse(assignment.substring(equals + 1), assignment));
         }
         return result;
     }

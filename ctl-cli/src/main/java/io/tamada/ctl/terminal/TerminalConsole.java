@@ -1,15 +1,13 @@
 package io.tamada.ctl.terminal;
 
 import io.tamada.ctl.CtlError;
+import io.tamada.ha.limits.Input;
+import io.tamada.ha.model.internal.Errors;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The standard streams of the process.
@@ -17,12 +15,13 @@ public final class TerminalConsole implements Console {
 
     private static final String ERASE_LINE = "\r\033[2K";
 
+    private final InputStream in;
     private final PrintStream out;
     private final PrintStream err;
-    private @Nullable BufferedReader in;
     private boolean progressShown;
 
-    public TerminalConsole(PrintStream out, PrintStream err) {
+    public TerminalConsole(InputStream in, PrintStream out, PrintStream err) {
+        this.in = in;
         this.out = out;
         this.err = err;
     }
@@ -46,9 +45,9 @@ public final class TerminalConsole implements Console {
     @Override
     public @Nullable String readLine() {
         try {
-            return input().readLine();
+            return Input.line(in);
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw unreadable(e);
         }
     }
 
@@ -64,7 +63,11 @@ public final class TerminalConsole implements Console {
 
     @Override
     public String readAll() {
-        return input().lines().collect(Collectors.joining("\n", "", "\n"));
+        try {
+            return Input.text(in);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
     }
 
     @Override
@@ -124,11 +127,7 @@ public final class TerminalConsole implements Console {
         }
     }
 
-    private BufferedReader input() {
-        if (in == null) {
-            String name = System.getProperty("stdin.encoding", StandardCharsets.UTF_8.name());
-            in = new BufferedReader(new InputStreamReader(System.in, Charset.forName(name)));
-        }
-        return in;
+    private static CtlError unreadable(IOException e) {
+        return new CtlError("standard input: " + Errors.text(e));
     }
 }

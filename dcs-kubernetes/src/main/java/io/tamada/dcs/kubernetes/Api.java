@@ -50,6 +50,10 @@ final class Api implements AutoCloseable {
 
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
     private static final int REQUESTS_MAX = 32;
+
+    /// A list has all pods of a cluster, and a pod has about a thousand values.
+    private static final int VALUES_MAX = 200_000;
+
     private static final MediaType JSON = MediaType.get("application/json");
     private static final MediaType MERGE_PATCH = MediaType.get("application/merge-patch+json");
 
@@ -275,7 +279,7 @@ final class Api implements AutoCloseable {
                 }
                 case 403 -> {
                     try (response) {
-                        Answer.Answered refusal = answered(403, response.body().string(), response);
+                        Answer.Answered refusal = answered(403, text(response), response);
                         var _ =
                                 refusal.lacksPermission()
                                         ? errorLog.denied(request)
@@ -336,7 +340,7 @@ final class Api implements AutoCloseable {
         @Override
         public void onResponse(Call call, Response response) {
             try (response) {
-                answer.complete(answered(response.code(), response.body().string(), response));
+                answer.complete(answered(response.code(), text(response), response));
             } catch (IOException e) {
                 answer.complete(noResponse(e));
             }
@@ -367,11 +371,23 @@ final class Api implements AutoCloseable {
         }
     }
 
-    private static Answer.Answered answered(int status, String text, Response response) {
+    private static String text(Response response) throws IOException {
+        if (response.body().source().request(Json.LENGTH_MAX + 1L)) {
+            throw new IOException("the response is larger than " + Json.LENGTH_MAX + " bytes");
+        }
+        return response.body().string();
+    }
+
+    private static Answer.Answered answered(int status, String text, Response response)
+            throws IOException {
         Map<String, @Nullable Object> body;
         try {
-            body = Json.parseObject(text);
-        } catch (JsonException _) {
+            body = Json.parseObject(text, VALUES_MAX);
+        } catch (JsonException e) {
+            if (response.isSuccessful()) {
+                // It would look like an object without keys, or a list without objects.
+                throw new IOException(Errors.text(e), e);
+            }
             String start = text.length() > 200 ? text.substring(0, 200) + "…" : text;
             body = Map.of("message", start);
         }

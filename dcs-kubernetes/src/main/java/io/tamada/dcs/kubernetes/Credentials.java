@@ -10,9 +10,10 @@ import io.kubernetes.client.util.credentials.KubeconfigAuthentication;
 import io.kubernetes.client.util.credentials.RefreshAuthentication;
 import io.kubernetes.client.util.credentials.TokenFileAuthentication;
 import io.tamada.dcs.tls.PemTls;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,11 +133,11 @@ record Credentials(
     }
 
     static KubeConfig parsed(Path file) throws IOException {
-        try (Reader text = Files.newBufferedReader(file)) {
-            KubeConfig config = KubeConfig.loadKubeConfig(text);
+        try {
+            KubeConfig config = KubeConfig.loadKubeConfig(new StringReader(Input.text(file)));
             config.setFile(file.toAbsolutePath().toFile());
             return config;
-        } catch (RuntimeException e) {
+        } catch (Input.Refused | RuntimeException e) {
             throw new IllegalArgumentException(
                     "kubernetes: " + file + " is not a valid kubeconfig: " + Errors.text(e), e);
         }

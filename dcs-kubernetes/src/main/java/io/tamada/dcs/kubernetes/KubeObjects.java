@@ -485,10 +485,10 @@ final class KubeObjects implements AutoCloseable {
 
     private End events(BufferedSource lines) throws IOException {
         while (true) {
-            String line = lines.readUtf8Line();
-            if (line == null) {
+            if (lines.exhausted()) {
                 return new End.Later();
             }
+            String line = lines.readUtf8LineStrict(Json.LENGTH_MAX);
             Map<String, @Nullable Object> event = Json.parseObject(line);
             Map<?, ?> tree = KubeObject.part(event, "object");
             switch (String.valueOf(event.get("type"))) {

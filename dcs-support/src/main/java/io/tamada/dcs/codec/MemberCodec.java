@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Codec for the `members/<name>` keys, which hold the status that each member publishes.
@@ -49,6 +51,8 @@ final class MemberCodec {
     private static final String UNKNOWN_STATE = "unknown";
 
     private static final String UNKNOWN_ROLE = "replica";
+
+    private static final Pattern API_URL = Pattern.compile("(?:^|&)application_name=([^&]*)");
 
     private MemberCodec() {}
 
@@ -213,12 +217,9 @@ final class MemberCodec {
                 MemberStatus.builder(name).state(UNKNOWN_STATE).role(UNKNOWN_ROLE);
         int query = text.indexOf('?');
         String url = query < 0 ? text : text.substring(0, query);
-        if (query >= 0) {
-            for (String part : text.substring(query + 1).split("&", -1)) {
-                if (part.startsWith("application_name=")) {
-                    member.apiUrl(decoded(part.substring("application_name=".length())));
-                }
-            }
+        Matcher api = API_URL.matcher(query < 0 ? "" : text.substring(query + 1));
+        while (api.find()) {
+            member.apiUrl(decoded(api.group(1)));
         }
         return member.connUrl(withoutCredentials(url)).build();
     }

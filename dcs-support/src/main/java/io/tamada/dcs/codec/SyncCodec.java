@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Decodes the `sync` key.
 final class SyncCodec {
 
+    /// The names are one JSON value, so the limit on values does not bound them.
+    private static final int STANDBYS_MAX = 10_000;
+
     private SyncCodec() {}
 
     static SyncState decode(String text, List<String> problems) {
@@ -34,7 +37,12 @@ final class SyncCodec {
         }
         SortedSet<MemberName> standbys = new TreeSet<>();
         String names = in.text("sync_standby");
-        for (String part : names == null ? new String[0] : names.split(",")) {
+        String[] parts = names == null ? new String[0] : names.split(",", STANDBYS_MAX + 1);
+        if (parts.length > STANDBYS_MAX) {
+            in.problem("too many standbys; the limit is " + STANDBYS_MAX);
+            return SyncState.EMPTY;
+        }
+        for (String part : parts) {
             MemberName name = ClusterCodec.name(part);
             if (name != null) {
                 standbys.add(name);

@@ -1,6 +1,8 @@
 package io.tamada.dcs.libpq;
 
+import io.tamada.ha.limits.Input;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -105,7 +107,9 @@ public final class LibpqEnvironment {
     private Map<String, String> service(Path file) {
         Map<String, String> settings = new HashMap<>();
         try {
-            Files.readAllLines(file).stream()
+            // libpq reads bytes, so a comment in another encoding must not hide the settings.
+            new String(Input.bytes(file), StandardCharsets.UTF_8)
+                    .lines()
                     .map(String::strip)
                     .dropWhile(line -> !line.startsWith("[" + variable("service") + "]"))
                     .skip(1)

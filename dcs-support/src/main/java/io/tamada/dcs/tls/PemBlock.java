@@ -1,9 +1,9 @@
 package io.tamada.dcs.tls;
 
+import io.tamada.ha.limits.Input;
+import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The content of a PEM file between a `BEGIN` line and its `END` line.
 final class PemBlock {
-
-    /// A complete system CA bundle is about 250 kB.
-    private static final int MAX_FILE_MEGABYTES = 4;
 
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,64})-----");
     private static final Pattern DEK_INFO = Pattern.compile("DEK-Info:([^\r\n]*)");
@@ -56,14 +53,10 @@ final class PemBlock {
 
     /// The bytes of a file, unless it is too large to be PEM.
     static byte[] content(Path file) throws IOException {
-        int limit = MAX_FILE_MEGABYTES << 20;
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(limit + 1);
-            if (bytes.length > limit) {
-                throw new IOException(
-                        file + ": is larger than " + MAX_FILE_MEGABYTES + " MB; expected PEM");
-            }
-            return bytes;
+        try {
+            return Input.bytes(file);
+        } catch (Input.Refused e) {
+            throw new IOException(file + ": is " + Errors.text(e) + "; expected PEM", e);
         }
     }
 

@@ -2,21 +2,25 @@ package io.tamada.ha.limits;
 
 import io.tamada.ha.model.ConfigDocument;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The size limit of the dynamic configuration. Every member parses it on each read of the DCS, and
 /// Consul stores no larger value. The key `pause` is not counted.
 public final class ConfigLimit {
-    private static final int CHARACTERS_MAX = 500_000;
-    private static final int VALUES_MAX = 10_000;
+    public static final int CHARACTERS_MAX = 500_000;
+    public static final int VALUES_MAX = 10_000;
 
     /// The quotes and the separator of a key or a value.
     private static final int PUNCTUATION = 3;
 
-    private record Size(long characters, long values) {
+    private record Size(long characters, long values, int depth) {
         Size plus(Size other) {
-            return new Size(characters + other.characters, values + other.values);
+            return new Size(
+                    characters + other.characters,
+                    values + other.values,
+                    Math.max(depth, other.depth));
         }
     }
 
@@ -27,6 +31,9 @@ public final class ConfigLimit {
     public static @Nullable String objection(ConfigDocument before, ConfigDocument after) {
         Size old = size(before);
         Size now = size(after);
+        if (now.depth > Math.max(Input.DEPTH_MAX, old.depth)) {
+            return "The configuration would exceed %d levels of nesting".formatted(Input.DEPTH_MAX);
+        }
         return now.characters > Math.max(CHARACTERS_MAX, old.characters)
                         || now.values > Math.max(VALUES_MAX, old.values)
                 ? "The configuration would exceed %d bytes or %d values"
@@ -40,23 +47,25 @@ public final class ConfigLimit {
     }
 
     private static Size size(ConfigDocument config) {
-        return size(
-                config.root().entrySet().stream()
-                        .filter(entry -> !entry.getKey().equals("pause"))
-                        .toList());
+        Map<String, @Nullable Object> root = new HashMap<>(config.root());
+        root.remove("pause");
+        return size(root);
     }
 
     private static Size size(@Nullable Object value) {
-        return switch (value) {
-            case Map<?, ?> map -> size(map.entrySet());
-            case Collection<?> all ->
-                    all.stream()
-                            .map(ConfigLimit::size)
-                            .reduce(new Size(PUNCTUATION, 1), Size::plus);
-            case Map.Entry<?, ?> entry ->
-                    size(entry.getValue()).plus(new Size(length(entry.getKey()), 0));
-            case null, default -> new Size(length(value), 1);
-        };
+        Size sum = new Size(PUNCTUATION, 1, 0);
+        if (value instanceof Map<?, ?> map) {
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                sum = sum.plus(size(entry.getValue())).plus(new Size(length(entry.getKey()), 0, 0));
+            }
+        } else if (value instanceof Collection<?> all) {
+            for (Object each : all) {
+                sum = sum.plus(size(each));
+            }
+        } else {
+            return new Size(length(value), 1, 0);
+        }
+        return new Size(sum.characters, sum.values, sum.depth + 1);
     }
 
     private static long length(@Nullable Object scalar) {

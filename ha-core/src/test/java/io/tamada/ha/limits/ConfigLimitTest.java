@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,16 @@ class ConfigLimitTest {
         assertThat(objectionTo("\"".repeat(260_000))).contains("exceed");
         assertThat(objectionTo("€".repeat(80_000))).isNull();
         assertThat(objectionTo("€".repeat(90_000))).contains("exceed");
+    }
+
+    @Test
+    void itIsNestedNoDeeperThanAFileMayBe() {
+        String deepest = "a" + ".a".repeat(Input.DEPTH_MAX - 1);
+        ConfigDocument empty = ConfigDocument.EMPTY;
+
+        assertThat(ConfigLimit.objection(empty, empty.with(deepest, 1))).isNull();
+        assertThat(ConfigLimit.objection(empty, empty.with(deepest, List.of())))
+                .contains("50 levels");
     }
 
     private static @Nullable String objectionTo(String text) {

@@ -125,7 +125,8 @@ class PemFilesTest {
         try (RandomAccessFile sparse = new RandomAccessFile(huge.toFile(), "rw")) {
             sparse.setLength(3L << 30);
         }
-        assertThatThrownBy(() -> PemFiles.certificates(huge)).hasMessageContaining("larger than");
+        assertThatThrownBy(() -> PemFiles.certificates(huge))
+                .hasMessageContaining("the limit is 4000000 bytes");
     }
 
     @Test

@@ -1,0 +1,106 @@
+package io.tamada.ha.limits;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Reads what people give to the programs: files, pipes and answers.
+///
+/// A pipe or a device has no size that could be asked first, so reading stops at the limit. Text is
+/// UTF-8 in every locale, and is refused if it is not: a replaced character would be stored as if
+/// it had been meant.
+public final class Input {
+
+    public static final int BYTES_MAX = 4_000_000;
+
+    /// The values of a YAML or JSON document. One of two bytes can take a hundred when it is
+    /// parsed, so the size alone does not protect the heap.
+    public static final int VALUES_MAX = 100_000;
+
+    /// The nesting depth of a configuration.
+    public static final int DEPTH_MAX = 50;
+
+    /// What is wrong with an argument or a variable that [is garbled][#isGarbled].
+    public static final String GARBLED =
+            "not valid UTF-8, or the locale is not installed; convert the text to UTF-8 and check LANG";
+
+    /// Thrown for input that can be read but not used. The message says why, without the source.
+    public static final class Refused extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        public Refused(String message) {
+            super(message);
+        }
+    }
+
+    private Input() {}
+
+    /// @throws Refused if the file is too large
+    public static byte[] bytes(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return bytes(in);
+        }
+    }
+
+    private static byte[] bytes(InputStream in) throws IOException {
+        byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+        checkSize(bytes.length);
+        return bytes;
+    }
+
+    /// @throws Refused if the file is too large or not UTF-8
+    public static String text(Path file) throws IOException {
+        return decoded(bytes(file));
+    }
+
+    /// Reads the rest of a stream.
+    ///
+    /// @throws Refused if it is too large or not UTF-8
+    public static String text(InputStream in) throws IOException {
+        return decoded(bytes(in));
+    }
+
+    /// Reads one line and nothing beyond it.
+    ///
+    /// @return the line without its end; null at the end of the stream
+    /// @throws Refused if it is too large or not UTF-8
+    public static @Nullable String line(InputStream in) throws IOException {
+        int next = in.read();
+        if (next < 0) {
+            return null;
+        }
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (; next >= 0 && next != '\n'; next = in.read()) {
+            line.write(next);
+            checkSize(line.size());
+        }
+        String text = decoded(line.toByteArray());
+        return text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
+    }
+
+    /// Whether decoding has lost a part of this text. The JVM decodes arguments and variables
+    /// before a program sees them, and puts U+FFFD for the bytes that it does not understand.
+    public static boolean isGarbled(String text) {
+        return text.indexOf(0xFFFD) >= 0;
+    }
+
+    private static void checkSize(int bytes) throws Refused {
+        if (bytes > BYTES_MAX) {
+            throw new Refused("too large; the limit is " + BYTES_MAX + " bytes");
+        }
+    }
+
+    private static String decoded(byte[] bytes) throws Refused {
+        // A strict decoder needs twice the memory.
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (isGarbled(text) && !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)) {
+            throw new Refused("not valid UTF-8; convert it to UTF-8");
+        }
+        return text;
+    }
+}
