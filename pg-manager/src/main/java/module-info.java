@@ -19,7 +19,7 @@ module io.tamada.pg {
             io.tamada.node;
     exports io.tamada.pg.hba to
             io.tamada.node;
-    exports io.tamada.pg.login to
+    exports io.tamada.pg.source to
             io.tamada.node;
     exports io.tamada.pg.settings to
             io.tamada.node;
@@ -31,13 +31,16 @@ module io.tamada.pg {
     exports io.tamada.pg.rewind to
             io.tamada.node,
             io.tamada.simulator;
-    // The driver loads socket factories by class name; the node's doctor runs PostgreSQL
-    // executables; the test cluster removes the runtime files of a killed member.
-    exports io.tamada.pg.process to
+    // The doctor runs PostgreSQL's programs; the test cluster removes the runtime files of a killed
+    // member.
+    exports io.tamada.pg.os to
             io.tamada.node,
-            io.tamada.testkit.cluster,
+            io.tamada.testkit.cluster;
+    // The driver loads socket factories by class name.
+    exports io.tamada.pg.sql to
+            io.tamada.node,
             org.postgresql.jdbc;
 
     // Build tools put the test cluster on the class path, also for an application that is a module.
-    opens io.tamada.pg.process;
+    opens io.tamada.pg.os;
 }

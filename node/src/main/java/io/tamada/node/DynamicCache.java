@@ -14,7 +14,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.PostgresSettings;
-import io.tamada.pg.process.ServerRecord;
+import io.tamada.pg.os.ServerRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.tamada.pg;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.storage.DataDirectory;
-import io.tamada.pg.storage.Intent;
-import io.tamada.pg.storage.IntentFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.data.Intent;
+import io.tamada.pg.data.IntentFile;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

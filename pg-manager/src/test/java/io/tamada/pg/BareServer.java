@@ -2,9 +2,9 @@ package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.Credentials;
-import io.tamada.pg.storage.ConfigFiles;
-import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,22 +18,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Operates a server with PostgreSQL's own programs, as an operator does who has no agent.
-record BareServer(TestServer server) {
+public record BareServer(TestServer server) {
 
     private boolean hasSignalFiles() {
         return new DataDirectory(server.data()).version().atLeast(120_000);
     }
 
-    void cloneFrom(TestServer source) {
+    public void cloneFrom(TestServer source) {
         succeed("pg_basebackup", "-c", "fast", "-X", "stream", "-d", conninfo(source));
     }
 
-    void rewindFrom(TestServer source) {
+    public void rewindFrom(TestServer source) {
         succeed("pg_rewind", "--source-server", conninfo(source) + " dbname=postgres");
     }
 
     /// @param upstream null if it reads only the archive
-    void configureStandby(String restoreCommand, @Nullable TestServer upstream) throws IOException {
+    public void configureStandby(String restoreCommand, @Nullable TestServer upstream)
+            throws IOException {
         StringBuilder text = new StringBuilder();
         ConfigFiles.line(text, "restore_command", restoreCommand);
         ConfigFiles.line(text, "recovery_target_timeline", "latest");
@@ -47,7 +48,7 @@ record BareServer(TestServer server) {
     }
 
     /// Makes a backup of a standby recover with the `restore_command` that it contains.
-    void configureRecovery() throws IOException {
+    public void configureRecovery() throws IOException {
         if (hasSignalFiles()) {
             Files.move(
                     server.data().resolve("standby.signal"),
@@ -59,7 +60,7 @@ record BareServer(TestServer server) {
     }
 
     /// Gives a copy its own port and files, and these parameters.
-    void configure(Map<String, String> parameters) throws IOException {
+    public void configure(Map<String, String> parameters) throws IOException {
         StringBuilder text = new StringBuilder();
         ConfigFiles.line(text, "port", Integer.toString(server.port));
         ConfigFiles.line(text, "hba_file", server.data().resolve("pg_hba.conf").toString());
@@ -74,17 +75,17 @@ record BareServer(TestServer server) {
     }
 
     /// Does not wait, because a standby may never accept connections.
-    void start() {
+    public void start() {
         succeed("pg_ctl", "start", "-W", "-l", server.folder.resolve(server.name + ".out") + "");
     }
 
-    void stop() {
+    public void stop() {
         succeed("pg_ctl", "stop", "-w", "-m", "fast");
     }
 
     /// Promotes the server as soon as it is in recovery. Rewound data has that state before its
     /// start, but keeps its backup label until then.
-    void promote() {
+    public void promote() {
         TestServer.awaitTrue(
                 "a recovery",
                 () ->
@@ -96,7 +97,7 @@ record BareServer(TestServer server) {
     }
 
     private static String conninfo(TestServer source) {
-        Credentials role = source.settings().server().superuser;
+        Credentials role = source.serverSettings().superuser;
         return "host=127.0.0.1 port=%d user=%s password='%s'"
                 .formatted(
                         source.port,

@@ -3,12 +3,12 @@ package io.tamada.pg;
 import java.io.File;
 
 /// For tests that start a JVM of their own.
-final class ClassPaths {
+public final class ClassPaths {
 
     private ClassPaths() {}
 
     /// All that this test runs with, whether as modules or not.
-    static String ofTests() {
+    public static String ofTests() {
         return System.getProperty("java.class.path")
                 + File.pathSeparator
                 + System.getProperty("jdk.module.path", "")

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /// The ways in which a path can stop leading to a running server, apart from mounts. Each is a
 /// shell command in the directory that [#PREPARE] has set up.
-enum Detachment {
+public enum Detachment {
     RENAMED("mv volume/data volume/old", true),
     PARENT_RENAMED("mv volume old", true),
     REMOVED("rm -rf volume/data", true),
@@ -34,23 +34,23 @@ enum Detachment {
             false);
 
     /// The data directory is `link/data`.
-    static final String PREPARE = "mkdir volume; ln -s volume link";
+    public static final String PREPARE = "mkdir volume; ln -s volume link";
 
     private final String command;
 
     /// Whether the path still leads elsewhere after the server has stopped.
-    final boolean lasts;
+    public final boolean lasts;
 
     Detachment(String command, boolean lasts) {
         this.command = command;
         this.lasts = lasts;
     }
 
-    void happenIn(Path folder) throws IOException, InterruptedException {
+    public void happenIn(Path folder) throws IOException, InterruptedException {
         run(folder, command);
     }
 
-    static void run(Path folder, String command) throws IOException, InterruptedException {
+    public static void run(Path folder, String command) throws IOException, InterruptedException {
         Process shell =
                 new ProcessBuilder("sh", "-ec", command)
                         .directory(folder.toFile())

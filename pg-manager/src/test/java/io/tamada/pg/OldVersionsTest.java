@@ -11,6 +11,7 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
+import io.tamada.pg.guard.Leases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.tamada.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.pg.guard.Leases;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class Postgres12Test extends RealPostgresTest {
 
     @Override
-    Map<String, ?> version() {
+    protected Map<String, ?> version() {
         return UnpackedServer.settings("12");
     }
 

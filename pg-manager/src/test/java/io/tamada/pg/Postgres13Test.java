@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 class Postgres13Test extends PostgresManagerContractTest {
 
     @Override
-    Map<String, ?> version() {
+    protected Map<String, ?> version() {
         return UnpackedServer.settings("13");
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 class Postgres17Test extends RealPostgresTest {
 
     @Override
-    Map<String, ?> version() {
+    protected Map<String, ?> version() {
         return UnpackedServer.settings("17");
     }
 }

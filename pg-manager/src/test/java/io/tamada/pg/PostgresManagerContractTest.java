@@ -5,8 +5,8 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
-import io.tamada.pg.process.OsProcess;
-import io.tamada.pg.process.Signal;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.Signal;
 import io.tamada.testkit.postgres.PostgresContract;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,7 +37,7 @@ class PostgresManagerContractTest extends PostgresContract implements PostgresCo
     }
 
     /// Settings that choose PostgreSQL's version; that of the PATH without any.
-    Map<String, ?> version() {
+    protected Map<String, ?> version() {
         return Map.of();
     }
 

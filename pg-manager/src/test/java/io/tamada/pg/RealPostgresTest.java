@@ -15,14 +15,15 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
-import io.tamada.pg.config.ParameterTrial;
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.OsProcess;
-import io.tamada.pg.process.Signal;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.config.trial.ParameterTrial;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.guard.Leases;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.Parameters;
-import io.tamada.pg.storage.ConfigFiles;
-import io.tamada.pg.storage.ControlFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ class RealPostgresTest extends ServerFixture {
         assertThat(one.sql("SELECT rolreplication FROM pg_roles WHERE rolname = 'repl'"))
                 .isEqualTo("t");
         if (primary.server().version() >= 110_000) {
-            assertThat(one.sql("SELECT current_user", one.settings().server().rewind))
+            assertThat(one.sql("SELECT current_user", one.serverSettings().rewind))
                     .isEqualTo("rewinder");
         }
         assertThat(one.sql("SHOW cluster_name")).isEqualTo("test");

@@ -16,10 +16,11 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.pg.process.OsProcess;
-import io.tamada.pg.process.Signal;
+import io.tamada.pg.guard.Leases;
+import io.tamada.pg.login.ToolLogin;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.server.ToolLogin;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -213,7 +214,7 @@ class ServerCareTest extends ServerFixture {
                 ToolLogin.to(
                         site,
                         site.localAddress(false),
-                        one.settings().server().replication,
+                        one.serverSettings().replication,
                         "postgres")) {
             assertThat(login.conninfo()).doesNotContain("application_name=one");
         }

@@ -15,19 +15,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests on real servers: each has its own, in a folder of its own.
-abstract class ServerFixture {
+public abstract class ServerFixture {
 
-    static final PostgresTask.Stop FAST =
+    public static final PostgresTask.Stop FAST =
             new PostgresTask.Stop(Mode.FAST, true, null, Reason.SWITCHOVER);
 
-    @TempDir Path folder;
+    @TempDir public Path folder;
     private final List<TestServer> servers = new ArrayList<>();
 
-    TestServer server(String name) {
+    public TestServer server(String name) {
         return server(name, Map.of());
     }
 
-    TestServer server(String name, Map<String, ?> more) {
+    public TestServer server(String name, Map<String, ?> more) {
         Map<String, Object> settings = new LinkedHashMap<>(version());
         settings.putAll(more);
         TestServer server = new TestServer(name, folder, settings);
@@ -36,7 +36,7 @@ abstract class ServerFixture {
     }
 
     /// Parameters, and the few that every server of a test needs besides.
-    Map<String, Object> parameters(Map<String, ?> more) {
+    public Map<String, Object> parameters(Map<String, ?> more) {
         Map<String, Object> all = new LinkedHashMap<>(more);
         all.put("unix_socket_directories", folder.toString());
         all.put("shared_buffers", "16MB");
@@ -44,16 +44,16 @@ abstract class ServerFixture {
     }
 
     /// Settings that choose PostgreSQL's version; that of the PATH without any.
-    Map<String, ?> version() {
+    protected Map<String, ?> version() {
         return Map.of();
     }
 
     @AfterEach
-    void stopAll() {
+    public void stopAll() {
         servers.forEach(TestServer::close);
     }
 
-    static List<String> lines(Path file) {
+    public static List<String> lines(Path file) {
         try {
             return Files.exists(file) ? Files.readAllLines(file) : List.of();
         } catch (IOException e) {

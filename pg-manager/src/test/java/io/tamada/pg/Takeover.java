@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
+import io.tamada.pg.guard.Leases;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.Waiter;
@@ -13,16 +14,16 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /// A standby that takes over from a primary, and a client that stays connected to that primary.
-final class Takeover implements AutoCloseable {
+public final class Takeover implements AutoCloseable {
 
     private final TestServer standby;
     private final Connection client;
 
-    Takeover(TestServer primary) throws IOException, SQLException {
+    public Takeover(TestServer primary) throws IOException, SQLException {
         primary.sql("CREATE TABLE IF NOT EXISTS public.written (n int)");
         standby = new TestServer("successor", Files.createTempDirectory(primary.folder, "next"));
         standby.cloneAndStart(primary);
-        client = primary.connect(primary.settings().server().superuser);
+        client = primary.connect(primary.serverSettings().superuser);
         assertThat(commits()).as("the primary acknowledges commits").isTrue();
     }
 
@@ -36,14 +37,14 @@ final class Takeover implements AutoCloseable {
     }
 
     /// Returns at the deadline, or at the first commit that fails.
-    void writeUntil(Deadline deadline) {
+    public void writeUntil(Deadline deadline) {
         Eventually.await(
                 "a commit fails or the time is up", () -> !commits() || deadline.hasPassed());
     }
 
     /// Promotes the standby as soon as the lease has expired; from then on the old primary must not
     /// acknowledge a commit.
-    void assertFencedAfter(Deadline expiry) throws InterruptedException {
+    public void assertFencedAfter(Deadline expiry) throws InterruptedException {
         Waiter.sleeping(expiry.source()).pause(expiry.atNanos());
         standby.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
         assertThat(commits())

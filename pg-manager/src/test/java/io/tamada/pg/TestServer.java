@@ -20,11 +20,12 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.internal.Credentials;
-import io.tamada.pg.process.CommandRunner;
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.server.PostmasterFile;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.internal.FreePorts;
@@ -44,13 +45,13 @@ import org.jspecify.annotations.Nullable;
 public final class TestServer implements AutoCloseable {
 
     public static final Duration PATIENCE = Duration.ofSeconds(60);
-    static final TimeSource TIME = new SystemTime();
+    public static final TimeSource TIME = new SystemTime();
 
-    final MemberName name;
+    public final MemberName name;
     final Path folder;
-    final int port;
+    public final int port;
     public final Map<String, @Nullable Object> section = new LinkedHashMap<>();
-    final Map<String, @Nullable Object> bootstrapSection = new LinkedHashMap<>();
+    public final Map<String, @Nullable Object> bootstrapSection = new LinkedHashMap<>();
     public PostgresManager manager;
 
     public TestServer(String name, Path folder) {
@@ -124,17 +125,21 @@ public final class TestServer implements AutoCloseable {
                                 section.get("bin_dir"), Path.of("target/initdb").toAbsolutePath()));
     }
 
-    PostgresSettings settings() {
+    public PostgresSettings settings() {
         return PostgresSettings.of(
                 "test", name, ConfigDocument.of(section), ConfigDocument.of(bootstrapSection));
     }
 
     /// Its parts apart from the manager's, with a session of their own.
+    public ServerSettings serverSettings() {
+        return settings().server();
+    }
+
     public PostgresInstance site() {
         return site(settings());
     }
 
-    static PostgresInstance site(PostgresSettings settings) {
+    public static PostgresInstance site(PostgresSettings settings) {
         PostgresInstance unconnected =
                 new PostgresInstance(
                         settings.server(),
@@ -166,7 +171,7 @@ public final class TestServer implements AutoCloseable {
         return Deadline.after(TIME, Duration.ofSeconds(20));
     }
 
-    LocalPostgres look() {
+    public LocalPostgres look() {
         try {
             return manager.look(soon());
         } catch (InterruptedException e) {
@@ -195,7 +200,7 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    void configure(Map<String, ?> dynamic) {
+    public void configure(Map<String, ?> dynamic) {
         assertThat(
                         apply(
                                 new PostgresOrder.Configure(
@@ -203,11 +208,11 @@ public final class TestServer implements AutoCloseable {
                 .isEqualTo(OrderResult.DONE);
     }
 
-    LocalPostgres.Primary primary() {
+    public LocalPostgres.Primary primary() {
         return (LocalPostgres.Primary) answered();
     }
 
-    LocalPostgres.Standby standby() {
+    public LocalPostgres.Standby standby() {
         return (LocalPostgres.Standby) answered();
     }
 
@@ -217,7 +222,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     /// What is known of the server when it is down and its control file was read.
-    LocalPostgres.Stopped stopped() {
+    public LocalPostgres.Stopped stopped() {
         return (LocalPostgres.Stopped)
                 await("the end", s -> s instanceof LocalPostgres.Stopped d && d.control() != null);
     }
@@ -237,12 +242,12 @@ public final class TestServer implements AutoCloseable {
     }
 
     /// The texts of the manager's current problems.
-    List<String> problems() {
+    public List<String> problems() {
         return manager.currentProblems().stream().map(Problem::text).toList();
     }
 
     /// Looks until new connections fail for this cause; null for until they succeed.
-    void awaitConnections(@Nullable Cause cause) {
+    public void awaitConnections(@Nullable Cause cause) {
         await(
                 "connections to be " + cause,
                 _ -> {
@@ -252,7 +257,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     /// The one process that this query returns the ID of.
-    OsProcess process(String query) {
+    public OsProcess process(String query) {
         return Objects.requireNonNull(OsProcess.of(Long.parseLong(sql(query))));
     }
 
@@ -266,7 +271,7 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    static void pause() {
+    public static void pause() {
         try {
             Thread.sleep(20);
         } catch (InterruptedException e) {
@@ -284,7 +289,7 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    void cloneAndStart(TestServer source) {
+    public void cloneAndStart(TestServer source) {
         source.sql(
                 "SELECT pg_create_physical_replication_slot('"
                         + name.value()
@@ -298,7 +303,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     /// Takes another source, with the restart that older versions need for it.
-    void follow(Upstream upstream) {
+    public void follow(Upstream upstream) {
         OrderResult result = apply(new PostgresOrder.Follow(upstream, false));
         if (result instanceof OrderResult.NeedsRestart) {
             succeed(new PostgresTask.Restart(upstream, PATIENCE));
@@ -314,7 +319,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     /// Waits until it streams this timeline: one that joins streams the rest of the last one first.
-    void awaitStreaming(Timeline timeline) {
+    public void awaitStreaming(Timeline timeline) {
         await(
                 "streaming timeline " + timeline,
                 s ->
@@ -324,10 +329,10 @@ public final class TestServer implements AutoCloseable {
     }
 
     public String sql(String statement) {
-        return sql(statement, settings().server().superuser);
+        return sql(statement, serverSettings().superuser);
     }
 
-    String sql(String statement, Credentials as) {
+    public String sql(String statement, Credentials as) {
         try (Connection connection = connect(as)) {
             String trimmed = statement.stripLeading();
             if (trimmed.startsWith("SELECT") || trimmed.startsWith("SHOW")) {
@@ -340,7 +345,7 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    Connection connect(Credentials as) throws SQLException {
+    public Connection connect(Credentials as) throws SQLException {
         PostgresInstance site = site();
         return Sql.open(
                 site.target(site.localAddress(false), as, "postgres").withTimeout(PATIENCE));

@@ -25,14 +25,14 @@ public final class UnpackedServer {
     }
 
     /// Like [#settings], without the `--no-sync` that `pg_basebackup` 9.6 lacks.
-    static Map<String, ?> settingsWithSyncedBackup(String major) {
+    public static Map<String, ?> settingsWithSyncedBackup(String major) {
         Map<String, Object> settings = new HashMap<>(settings(major));
         settings.put("basebackup", List.of());
         return settings;
     }
 
     /// The folder of an unpacked server's programs; without it the test is skipped, saying so.
-    static Path programs(String server, String folder) {
+    public static Path programs(String server, String folder) {
         String unpacked = System.getenv("TAMADA_SERVERS");
         Path programs = Path.of(unpacked == null ? "/nowhere" : unpacked, server, folder);
         Assumptions.assumeTrue(

@@ -12,9 +12,9 @@ import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.Key;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.PostgresSettings;
-import io.tamada.pg.login.Logins;
 import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.SettingsTree;
+import io.tamada.pg.source.LoginRehearsal;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
@@ -61,9 +61,9 @@ public record DiagnosticContext(
     }
 
     /// @throws SQLException if the settings allow no login
-    Logins logins() throws SQLException {
+    LoginRehearsal logins() throws SQLException {
         try {
-            return new Logins(local.scope(), local.name(), postgresql());
+            return new LoginRehearsal(local.scope(), local.name(), postgresql());
         } catch (IllegalArgumentException e) {
             throw new SQLException(Errors.text(e), e);
         }

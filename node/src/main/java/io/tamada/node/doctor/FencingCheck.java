@@ -6,7 +6,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.settings.AgentKeys;
-import io.tamada.pg.process.OwnUser;
+import io.tamada.pg.os.OwnUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.settings.PackagedBinaries;
 import java.nio.file.Files;
 import java.nio.file.Path;

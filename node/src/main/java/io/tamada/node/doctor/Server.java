@@ -1,7 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.dcs.internal.UrlHost;
-import io.tamada.pg.login.Logins;
+import io.tamada.pg.source.LoginRehearsal;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -48,7 +48,7 @@ record Server(String host, int port) {
         try {
             return login.run();
         } catch (SQLException e) {
-            if (!Logins.isTimeout(e)) {
+            if (!LoginRehearsal.isTimeout(e)) {
                 throw e;
             }
             return login.run();

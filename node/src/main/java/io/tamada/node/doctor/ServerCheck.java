@@ -5,7 +5,7 @@ import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.PostgresKeys;
-import io.tamada.pg.login.Logins;
+import io.tamada.pg.source.LoginRehearsal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -116,7 +116,7 @@ final class ServerCheck implements Check {
     private static boolean onlyLibpqConnects(
             DiagnosticContext context, Server server, SQLException e) {
         try {
-            return !Logins.isTimeout(e)
+            return !LoginRehearsal.isTimeout(e)
                     && context.logins().libpqAdmitsSuperuser(server.host(), server.port());
         } catch (SQLException _) {
             return false;
@@ -129,14 +129,14 @@ final class ServerCheck implements Check {
                 "psql can log in to PostgreSQL at "
                         + server
                         + ", but the agent's JDBC driver cannot: "
-                        + Logins.text(e),
+                        + LoginRehearsal.text(e),
                 "the agent cannot monitor or manage its server, although Patroni can",
                 "set postgresql.use_unix_socket with a local peer entry in pg_hba, or put a password or a PEM key into postgresql.authentication.superuser");
     }
 
     private static Diagnosis refused(String server, String user, SQLException e, String why) {
         String state = String.valueOf(e.getSQLState());
-        String message = Logins.text(e);
+        String message = LoginRehearsal.text(e);
         return Diagnosis.problem(
                 NAME,
                 "cannot connect to " + server + " as user " + user + ": " + message,

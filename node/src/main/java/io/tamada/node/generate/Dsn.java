@@ -27,7 +27,7 @@ record Dsn(Map<String, String> settings) {
     private static final List<String> SOCKET_DIRECTORIES = List.of("/var/run/postgresql", "/tmp");
 
     /// The driver loads its socket factory by class name.
-    private static final String SOCKET_FACTORY = "io.tamada.pg.process.UnixSocketFactory";
+    private static final String SOCKET_FACTORY = "io.tamada.pg.sql.UnixSocketFactory";
 
     private static final String TIMEOUT_SECONDS = "10";
 

@@ -1,9 +1,9 @@
 package io.tamada.node.generate;
 
 import io.tamada.ha.port.PlatformThreads;
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

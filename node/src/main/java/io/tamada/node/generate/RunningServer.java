@@ -1,7 +1,7 @@
 package io.tamada.node.generate;
 
 import io.tamada.ha.model.internal.SharedParameter;
-import io.tamada.pg.process.DriverLogin;
+import io.tamada.pg.sql.DriverLogin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.tamada.node.internal;
 
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.OsProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

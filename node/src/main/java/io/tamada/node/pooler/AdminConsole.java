@@ -3,7 +3,7 @@ package io.tamada.node.pooler;
 import io.tamada.configuration.HostPort;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.process.Command;
+import io.tamada.pg.os.Command;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.tamada.node.pooler;
 
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandRunner;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;

@@ -1,6 +1,6 @@
 package io.tamada.node.pooler;
 
-import io.tamada.pg.process.Command;
+import io.tamada.pg.os.Command;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -14,8 +14,8 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.SystemId;
-import io.tamada.pg.login.ExpectedServer;
-import io.tamada.pg.login.Logins;
+import io.tamada.pg.source.ExpectedServer;
+import io.tamada.pg.source.LoginRehearsal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -37,7 +37,7 @@ final class PeerRehearsal {
             ClusterView view,
             Instant configuredAt,
             ConfigDocument postgresql,
-            Logins logins) {}
+            LoginRehearsal logins) {}
 
     private interface Attempt {
         Rehearsal run() throws InterruptedException;

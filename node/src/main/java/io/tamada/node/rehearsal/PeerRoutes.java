@@ -6,8 +6,8 @@ import io.tamada.dcs.peer.Rehearsal.Result;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.login.ExpectedServer;
-import io.tamada.pg.login.Logins;
+import io.tamada.pg.source.ExpectedServer;
+import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.rest.MemberRelay;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -74,11 +74,11 @@ record PeerRoutes(MemberRelay relay, TimeSource time) {
                     ? Rehearsal.OK
                     : Result.WRONG_SERVER.because("the server there " + difference);
         } catch (SQLException e) {
-            if (Logins.isRefusal(e)) {
-                return Result.REFUSED.because(Logins.text(e));
+            if (LoginRehearsal.isRefusal(e)) {
+                return Result.REFUSED.because(LoginRehearsal.text(e));
             }
-            return Logins.isUnreachable(e)
-                    ? Result.UNREACHABLE.because(Logins.text(e))
+            return LoginRehearsal.isUnreachable(e)
+                    ? Result.UNREACHABLE.because(LoginRehearsal.text(e))
                     : Rehearsal.PENDING;
         }
     }

@@ -11,7 +11,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
-import io.tamada.pg.login.Logins;
+import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
 import java.time.Instant;
@@ -149,7 +149,7 @@ public final class Rehearsals implements AutoCloseable {
                 view,
                 configured,
                 section,
-                new Logins(status.scope(), status.member().name(), section));
+                new LoginRehearsal(status.scope(), status.member().name(), section));
     }
 
     /// Has this member, and the others, try every route again.

@@ -2,9 +2,9 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.format.WalSegment;
+import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.WalSegment;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.wal.ArchiveCommands;
 import io.tamada.pg.wal.WalQueue;

@@ -1,7 +1,7 @@
 package io.tamada.pg.archive;
 
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.wal.WalQueue;
 import java.io.IOException;

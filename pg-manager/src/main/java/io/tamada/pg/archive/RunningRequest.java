@@ -1,10 +1,10 @@
 package io.tamada.pg.archive;
 
-import io.tamada.pg.process.CommandRunner;
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.config.file.RestoreGate;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerProcesses;
-import io.tamada.pg.storage.RestoreGate;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.pg.storage.WalSegment;
+import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.util.ArrayList;
 import java.util.List;

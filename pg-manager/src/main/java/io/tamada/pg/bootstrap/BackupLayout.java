@@ -1,15 +1,15 @@
 package io.tamada.pg.bootstrap;
 
-import io.tamada.pg.process.FileId;
+import io.tamada.pg.data.Intent;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.login.RemoteLogin;
+import io.tamada.pg.os.FileId;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.server.RemoteLogin;
-import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.ProgramOptions;
+import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.DataDirectory;
-import io.tamada.pg.storage.Intent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,11 @@ import static io.tamada.pg.settings.BootstrapSettings.CHECKSUMS;
 import static io.tamada.pg.settings.BootstrapSettings.NO_CHECKSUMS;
 
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.data.DataReplacement;
 import io.tamada.pg.hba.InitialRules;
 import io.tamada.pg.internal.Credentials;
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.ServerSettings;

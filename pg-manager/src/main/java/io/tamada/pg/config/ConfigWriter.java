@@ -7,7 +7,8 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.archive.Backlog;
-import io.tamada.pg.process.Signal;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRuntimeState;
@@ -15,7 +16,6 @@ import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.sql.Pgpass;
-import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,16 +33,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Derives the server's files from the settings and the policy's orders, writes them, and has the
 /// server reload them.
-final class ConfigWriter {
+public final class ConfigWriter {
 
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
-    static final Duration RELOAD_WAIT = Duration.ofSeconds(1);
-    static final Duration POLL = Duration.ofMillis(5);
+    public static final Duration RELOAD_WAIT = Duration.ofSeconds(1);
+    public static final Duration POLL = Duration.ofMillis(5);
 
     private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
 
     /// Held from making a plan until the server has it.
-    final ReentrantLock lock = new ReentrantLock();
+    public final ReentrantLock lock = new ReentrantLock();
 
     private final ServerRuntimeState memory;
     private final ConfigGate gate;
@@ -59,7 +59,7 @@ final class ConfigWriter {
     /// The content of the files.
     ///
     /// @param parameters those of the choice, with what the policy has ordered
-    record Plan(ConfigGate.Choice choice, Parameters parameters) {
+    public record Plan(ConfigGate.Choice choice, Parameters parameters) {
 
         Plan withoutHotStandby() {
             return new Plan(choice, parameters.withoutHotStandby());
@@ -86,7 +86,7 @@ final class ConfigWriter {
         return installed.edited();
     }
 
-    Plan plan(PostgresInstance instance, MemberRole role, boolean standby)
+    public Plan plan(PostgresInstance instance, MemberRole role, boolean standby)
             throws IOException, InterruptedException {
         return plan(
                 instance, role, standby, standby ? instance.control.recent(CONTROL_WAIT) : null);
@@ -121,7 +121,7 @@ final class ConfigWriter {
         return new Plan(choice, StandbySlots.managed(parameters, cluster, instance.version()));
     }
 
-    MemberRole role(boolean standby) {
+    public MemberRole role(boolean standby) {
         MemberRole role = memory.role.current();
         boolean fits =
                 standby
@@ -132,7 +132,7 @@ final class ConfigWriter {
 
     /// Derives the recovery settings from the known upstream. A server started by an earlier agent
     /// keeps those in its file.
-    RecoverySettings presentRecovery(PostgresInstance instance) throws InterruptedException {
+    public RecoverySettings presentRecovery(PostgresInstance instance) throws InterruptedException {
         ServerRole.Source source = memory.role.source();
         if (source != null) {
             return ofRunningStandby(instance, source.upstream(), source.leading());
@@ -150,7 +150,8 @@ final class ConfigWriter {
         return new RecoverySettings(written, "");
     }
 
-    RecoverySettings ofRunningStandby(PostgresInstance instance, Upstream upstream, boolean leading)
+    public RecoverySettings ofRunningStandby(
+            PostgresInstance instance, Upstream upstream, boolean leading)
             throws InterruptedException {
         RecoverySettings wanted =
                 RecoverySettings.standby(
@@ -163,7 +164,7 @@ final class ConfigWriter {
                 instance, login.usable(instance, upstream, gate.usable(wanted)));
     }
 
-    void writeAll(PostgresInstance instance, Plan plan, @Nullable RecoverySettings recovery)
+    public void writeAll(PostgresInstance instance, Plan plan, @Nullable RecoverySettings recovery)
             throws IOException, InterruptedException {
         Parameters parameters = plan.parameters();
         if (recovery != null && !recovery.passfile().isEmpty()) {
@@ -220,14 +221,14 @@ final class ConfigWriter {
 
     /// An override that is in effect on a primary is removed only on the policy's order. The policy
     /// must see it first, because the standbys in `/sync` may lack transactions committed under it.
-    void removeSyncOverride(PostgresInstance instance) throws IOException {
+    public void removeSyncOverride(PostgresInstance instance) throws IOException {
         if (memory.ordered.cluster().replication().isSynchronous()) {
             markForReload(instance.autoConf.remove(SyncSetting.NAME));
         }
     }
 
     /// Records that a reload is needed. The flag stays set until the server has been signalled.
-    void markForReload(boolean changed) {
+    public void markForReload(boolean changed) {
         if (changed) {
             memory.files.requestReload();
         }
@@ -235,7 +236,8 @@ final class ConfigWriter {
 
     /// Reloads the configuration and waits for the reload, up to the deadline. The signal is sent
     /// even if the server cannot be queried, because the new files may restore the agent's access.
-    void reload(PostgresInstance instance, Deadline by) throws SQLException, InterruptedException {
+    public void reload(PostgresInstance instance, Deadline by)
+            throws SQLException, InterruptedException {
         String query = "SELECT pg_conf_load_time()::text";
         String before;
         try {
@@ -249,7 +251,7 @@ final class ConfigWriter {
         }
     }
 
-    void signalReload(PostgresInstance instance) {
+    public void signalReload(PostgresInstance instance) {
         memory.files.reloadBegins();
         if (!instance.postmaster.signal(Signal.HUP)) {
             memory.files.requestReload();

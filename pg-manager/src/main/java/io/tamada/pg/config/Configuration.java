@@ -11,11 +11,12 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.ConfigurationCheck;
 import io.tamada.pg.config.ConfigWriter.Plan;
-import io.tamada.pg.process.Background;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.os.Background;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.server.RoleCallbacks;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.StartErrors;
@@ -26,7 +27,6 @@ import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public final class Configuration implements AutoCloseable {
     private final Supplier<PostgresInstance> current;
     private final Changes changes;
     private final ConfigGate gate;
-    final ConfigWriter writer;
+    public final ConfigWriter writer;
 
     /// Why the running server would fail to restart; null if no problem is known.
     private volatile @Nullable String obstacle;
@@ -434,7 +434,7 @@ public final class Configuration implements AutoCloseable {
         return isReady(instance) && !memory.creation.isBootstrapping();
     }
 
-    static boolean isReady(PostgresInstance instance) {
+    public static boolean isReady(PostgresInstance instance) {
         Postmaster.Running running = instance.postmaster.find();
         return running != null && instance.status(running.file()).equals("ready");
     }

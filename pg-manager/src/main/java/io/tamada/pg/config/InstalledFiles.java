@@ -1,6 +1,6 @@
 package io.tamada.pg.config;
 
-import io.tamada.pg.storage.ConfigFiles;
+import io.tamada.pg.config.file.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

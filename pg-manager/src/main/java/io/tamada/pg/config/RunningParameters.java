@@ -2,6 +2,7 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.pg.config.file.RestoreGate;
 import io.tamada.pg.internal.ControlledParameter;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
@@ -9,7 +10,6 @@ import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.SqlProbe;
-import io.tamada.pg.storage.RestoreGate;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -170,7 +170,7 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
         return new PendingRestart(reasons);
     }
 
-    static boolean follows(PostgresInstance instance, RecoverySettings recovery)
+    public static boolean follows(PostgresInstance instance, RecoverySettings recovery)
             throws SQLException {
         for (String name : List.of("primary_conninfo", "primary_slot_name")) {
             String wanted = recovery.parameters().getOrDefault(name, "");

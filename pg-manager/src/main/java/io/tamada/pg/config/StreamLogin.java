@@ -3,12 +3,12 @@ package io.tamada.pg.config;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.login.Logins;
-import io.tamada.pg.process.Background;
-import io.tamada.pg.process.Job;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.os.Job;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
@@ -63,11 +63,11 @@ final class StreamLogin {
 
         private boolean isRefused(PostgresInstance instance, ServerAddress upstream) {
             try {
-                new Logins(instance).replicate(upstream);
+                new LoginRehearsal(instance).replicate(upstream);
                 return false;
             } catch (SQLException e) {
                 // A server without a free WAL sender says nothing about the login.
-                if (!Logins.isRefusal(e) && !Logins.isUnreachable(e)) {
+                if (!LoginRehearsal.isRefusal(e) && !LoginRehearsal.isUnreachable(e)) {
                     return false;
                 }
                 if (delay.isZero()) {
@@ -77,7 +77,7 @@ final class StreamLogin {
                             upstream.urlForm(),
                             Sql.problem(e));
                 }
-                delay = Logins.delayAfter(e, delay);
+                delay = LoginRehearsal.delayAfter(e, delay);
                 retry = Deadline.after(time, delay);
                 return true;
             }

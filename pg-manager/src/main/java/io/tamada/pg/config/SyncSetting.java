@@ -60,13 +60,13 @@ public final class SyncSetting {
                 : instance.configured(Parameters.SYNCHRONOUS_STANDBY_NAMES);
     }
 
-    static String inForce(PostgresInstance instance) throws SQLException {
+    public static String inForce(PostgresInstance instance) throws SQLException {
         return String.valueOf(
                 instance.sql.one("SELECT current_setting('synchronous_standby_names')"));
     }
 
     /// Where the effective value comes from.
-    static String source(PostgresInstance instance) throws SQLException {
+    public static String source(PostgresInstance instance) throws SQLException {
         return String.valueOf(
                 instance.sql.one(
                         "SELECT coalesce(sourcefile, source) FROM pg_settings WHERE name = 'synchronous_standby_names'"));

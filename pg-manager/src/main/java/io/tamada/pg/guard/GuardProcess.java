@@ -2,7 +2,7 @@ package io.tamada.pg.guard;
 
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.pg.guard.internal.GuardFile;
-import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.os.CommandRunner;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

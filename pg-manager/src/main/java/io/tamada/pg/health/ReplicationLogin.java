@@ -3,11 +3,11 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.login.Logins;
+import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.server.RemoteLogin;
-import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.source.LoginRehearsal;
+import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -58,11 +58,12 @@ final class ReplicationLogin {
         try (RemoteSession _ = RemoteLogin.open(instance, target)) {
             return List.of();
         } catch (SQLException e) {
-            if (!Logins.isRefusal(e)) {
+            if (!LoginRehearsal.isRefusal(e)) {
                 return List.of();
             }
 
-            Duration delay = Logins.delayAfter(e, same == null ? Duration.ZERO : same.delay());
+            Duration delay =
+                    LoginRehearsal.delayAfter(e, same == null ? Duration.ZERO : same.delay());
             String text =
                     "a new replication connection to "
                             + address.urlForm()

@@ -4,7 +4,7 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberName;
 import io.tamada.pg.config.RequiredStandbys;
 import io.tamada.pg.config.RunningParameters;
-import io.tamada.pg.server.ServerMessages;
+import io.tamada.pg.format.ServerMessages;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.OldNames;
 import io.tamada.pg.sql.Sql;

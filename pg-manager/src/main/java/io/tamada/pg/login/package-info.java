@@ -1,4 +1,4 @@
-/// Tries a member's logins, without effect.
+/// Logs in to the local server and to others, for the agent and for PostgreSQL's programs.
 @NullMarked
 package io.tamada.pg.login;
 

@@ -2,13 +2,13 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.archive.Backlog;
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.data.StartObstacles;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.server.LockFiles;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
-import io.tamada.pg.server.StartObstacles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

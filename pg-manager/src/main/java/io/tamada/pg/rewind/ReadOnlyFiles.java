@@ -1,12 +1,12 @@
 package io.tamada.pg.rewind;
 
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.server.RemoteLogin;
-import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

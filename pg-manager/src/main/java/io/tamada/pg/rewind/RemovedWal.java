@@ -2,12 +2,12 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.pg.format.WalSegment;
+import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.server.RemoteLogin;
-import io.tamada.pg.server.SourceCheck;
+import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
-import io.tamada.pg.storage.WalSegment;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.wal.RemoteWal;
 import java.io.IOException;

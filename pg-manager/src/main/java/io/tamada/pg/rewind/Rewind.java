@@ -12,23 +12,24 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.archive.Delivery;
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.data.DataRemoval;
+import io.tamada.pg.data.Intent;
+import io.tamada.pg.data.StartObstacles;
+import io.tamada.pg.format.ServerMessages;
+import io.tamada.pg.format.SourceHistory;
+import io.tamada.pg.login.RemoteLogin;
+import io.tamada.pg.login.ToolLogin;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.server.RemoteLogin;
-import io.tamada.pg.server.ServerMessages;
 import io.tamada.pg.server.ServerRuntimeState;
-import io.tamada.pg.server.SourceCheck;
-import io.tamada.pg.server.StartObstacles;
-import io.tamada.pg.server.ToolLogin;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.Intent;
-import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.task.ServerStop;
 import io.tamada.pg.timeline.AbandonedWal;
 import io.tamada.pg.wal.ArchiveCommands;
@@ -331,7 +332,8 @@ public final class Rewind {
         if (!instance.data.version().atLeast(110_000)) {
             // Before PostgreSQL 11, pg_rewind copies the source's slots, which would retain WAL
             // forever.
-            instance.data.dropSlots();
+            DataRemoval.deleteContent(instance.data.file("pg_replslot"));
+            DurableFiles.sync(instance.data.file("pg_replslot"));
         }
         finish(instance, former);
         memory.role.hasStandbyData();

@@ -2,11 +2,11 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.process.Mounts;
-import io.tamada.pg.process.OwnUser;
+import io.tamada.pg.data.DataRemoval;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.os.Mounts;
+import io.tamada.pg.os.OwnUser;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.DataDirectory;
-import io.tamada.pg.storage.DataRemoval;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.OsProcess;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.dcs.Subscription;
-import io.tamada.pg.process.ExitWatch;
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.ExitWatch;
+import io.tamada.pg.os.OsProcess;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;

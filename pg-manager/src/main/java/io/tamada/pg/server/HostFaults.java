@@ -1,9 +1,9 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.model.HostFault;
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

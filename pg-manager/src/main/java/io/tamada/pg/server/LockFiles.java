@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.settings.Parameters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

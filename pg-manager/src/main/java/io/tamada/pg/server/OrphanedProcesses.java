@@ -1,7 +1,7 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.process.OsProcess;
-import io.tamada.pg.process.Signal;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.Signal;
 import io.tamada.pg.settings.Binaries;
 import java.nio.file.Path;
 import java.util.ArrayList;

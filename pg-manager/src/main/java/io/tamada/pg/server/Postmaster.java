@@ -1,12 +1,13 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.process.FileId;
-import io.tamada.pg.process.OsProcess;
-import io.tamada.pg.process.RuntimeFiles;
-import io.tamada.pg.process.ServerIdentity;
-import io.tamada.pg.process.ServerRecord;
-import io.tamada.pg.process.Signal;
-import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.PostmasterFile;
+import io.tamada.pg.os.FileId;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.RuntimeFiles;
+import io.tamada.pg.os.ServerIdentity;
+import io.tamada.pg.os.ServerRecord;
+import io.tamada.pg.os.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

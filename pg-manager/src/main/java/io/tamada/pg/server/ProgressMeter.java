@@ -1,7 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.OsProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiPredicate;

@@ -1,6 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.ServerMessages;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,7 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.os.OsProcess;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;

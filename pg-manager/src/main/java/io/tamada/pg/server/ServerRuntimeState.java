@@ -1,5 +1,7 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.data.DataCreation;
+
 /// What the manager remembers between calls, by concern. Each part holds an immutable value and
 /// changes it only through its own transitions. A reader may see an inconsistent combination of two
 /// parts, which the next probe corrects.

@@ -1,6 +1,6 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.OsProcess;
 import org.jspecify.annotations.Nullable;
 
 /// Tells whether a startup process waits because it has replayed all that it can.

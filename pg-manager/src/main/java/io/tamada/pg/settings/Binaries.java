@@ -1,8 +1,8 @@
 package io.tamada.pg.settings;
 
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.sql.PgVersion;
 import java.io.File;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.tamada.pg.sql;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.internal.Secret;
-import io.tamada.pg.process.Mounts;
+import io.tamada.pg.os.Mounts;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

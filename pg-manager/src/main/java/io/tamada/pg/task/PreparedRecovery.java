@@ -1,17 +1,17 @@
 package io.tamada.pg.task;
 
 import io.tamada.ha.model.Upstream;
+import io.tamada.pg.data.Intent;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.SourceHistory;
+import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.server.RemoteLogin;
-import io.tamada.pg.server.SourceCheck;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.ControlFile;
-import io.tamada.pg.storage.Intent;
-import io.tamada.pg.storage.SourceHistory;
 import io.tamada.pg.timeline.LeaderHistory;
 import java.io.IOException;
 import java.sql.SQLException;

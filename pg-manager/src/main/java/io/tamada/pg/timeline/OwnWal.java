@@ -2,11 +2,11 @@ package io.tamada.pg.timeline;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.WalEnd;
+import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerProcesses;
-import io.tamada.pg.storage.ControlFile;
-import io.tamada.pg.storage.WalEnd;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

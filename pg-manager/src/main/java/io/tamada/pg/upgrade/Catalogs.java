@@ -2,7 +2,7 @@ package io.tamada.pg.upgrade;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.format.DataDirectory;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

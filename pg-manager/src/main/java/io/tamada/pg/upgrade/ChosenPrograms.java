@@ -3,7 +3,7 @@ package io.tamada.pg.upgrade;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.upgrade.UpgradeRecord.Programs;
-import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.format.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

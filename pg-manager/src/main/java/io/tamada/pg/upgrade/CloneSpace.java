@@ -1,6 +1,6 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.format.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,15 +1,15 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
-import io.tamada.pg.process.DataWriters;
-import io.tamada.pg.process.OsProcess;
-import io.tamada.pg.process.ServerIdentity;
-import io.tamada.pg.process.Signal;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.DataWriters;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.ServerIdentity;
+import io.tamada.pg.os.Signal;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.sql.PgVersion;
-import io.tamada.pg.storage.ControlFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

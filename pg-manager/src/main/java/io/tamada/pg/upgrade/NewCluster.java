@@ -2,10 +2,10 @@ package io.tamada.pg.upgrade;
 
 import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.upgrade.UpgradeRecord;
-import io.tamada.pg.process.Command;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.os.Command;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

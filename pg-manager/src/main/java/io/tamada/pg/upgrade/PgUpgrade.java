@@ -1,12 +1,12 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.SessionOptions;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.login.ToolLogin;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.server.ToolLogin;
 import io.tamada.pg.sql.ServerAddress;
-import io.tamada.pg.storage.ConfigFiles;
+import io.tamada.pg.sql.SessionOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.tamada.pg.upgrade;
 
+import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.server.ToolLogin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.ha.upgrade.MemberCheck.Remark;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;

@@ -7,7 +7,7 @@ import io.tamada.ha.upgrade.Stage;
 import io.tamada.ha.upgrade.UpgradeRecord.Checkpoint;
 import io.tamada.ha.upgrade.UpgradeRecord.Plan;
 import io.tamada.ha.upgrade.UpgradeRecord.Programs;
-import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.format.DataDirectory;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;

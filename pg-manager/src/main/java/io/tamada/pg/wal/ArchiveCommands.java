@@ -1,12 +1,12 @@
 package io.tamada.pg.wal;
 
 import io.tamada.ha.model.internal.Values;
-import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.data.DataRemoval;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.storage.ControlFile;
-import io.tamada.pg.storage.DataRemoval;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

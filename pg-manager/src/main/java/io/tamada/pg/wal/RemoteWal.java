@@ -1,8 +1,8 @@
 package io.tamada.pg.wal;
 
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.sql.RemoteSession;
-import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

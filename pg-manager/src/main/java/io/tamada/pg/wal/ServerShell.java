@@ -1,8 +1,8 @@
 package io.tamada.pg.wal;
 
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.process.Command;
-import io.tamada.pg.process.DetachedLauncher;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.DetachedLauncher;
 import io.tamada.pg.server.PostgresInstance;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.tamada.pg.wal;
 
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.format.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

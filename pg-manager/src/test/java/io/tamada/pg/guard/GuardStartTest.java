@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.ha.time.SystemTime;
 import io.tamada.pg.guard.internal.GuardFile;
-import io.tamada.pg.process.RuntimeFiles;
+import io.tamada.pg.os.RuntimeFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

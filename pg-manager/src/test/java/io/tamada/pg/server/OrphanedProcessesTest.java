@@ -9,7 +9,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.Scripts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.OsProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

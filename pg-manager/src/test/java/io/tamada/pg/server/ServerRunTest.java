@@ -2,7 +2,7 @@ package io.tamada.pg.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.OsProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;

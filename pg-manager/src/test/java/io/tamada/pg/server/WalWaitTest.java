@@ -2,7 +2,7 @@ package io.tamada.pg.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.OsProcess;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

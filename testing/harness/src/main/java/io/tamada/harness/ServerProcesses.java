@@ -1,6 +1,6 @@
 package io.tamada.harness;
 
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.OsProcess;
 import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tamada.harness;
 
-import io.tamada.pg.process.UnixSocketFactory;
+import io.tamada.pg.sql.UnixSocketFactory;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -10,7 +10,7 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.OsProcess;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;

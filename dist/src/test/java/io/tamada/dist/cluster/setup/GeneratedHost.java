@@ -6,7 +6,7 @@ import io.tamada.harness.Daemon;
 import io.tamada.harness.PrivateFiles;
 import io.tamada.harness.Shell;
 import io.tamada.harness.YamlText;
-import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.os.OsProcess;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.FreePorts;
 import java.io.IOException;

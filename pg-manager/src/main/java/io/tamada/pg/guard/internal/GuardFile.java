@@ -1,7 +1,7 @@
 package io.tamada.pg.guard.internal;
 
 import io.tamada.ha.policy.LeaseMargins;
-import io.tamada.pg.process.RuntimeFiles;
+import io.tamada.pg.os.RuntimeFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package io.tamada.pg.guard.internal;
 
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.policy.LeaseMargins;
-import io.tamada.pg.process.RuntimeFiles;
+import io.tamada.pg.os.RuntimeFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.tamada.simulator.world;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.pg.server.Callbacks;
-import io.tamada.pg.server.RoleCallbacks;
+import io.tamada.pg.hooks.Callbacks;
+import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.simulator.world.PostgresServer.Phase;
 
 /// The user's callbacks of one agent, behind the production [RoleCallbacks]. They hold a virtual IP

@@ -1,6 +1,6 @@
 package io.tamada.testkit.cluster;
 
-import io.tamada.pg.process.RuntimeFiles;
+import io.tamada.pg.os.RuntimeFiles;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.Freezer;
 import java.io.IOException;

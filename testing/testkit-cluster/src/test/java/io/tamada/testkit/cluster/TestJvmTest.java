@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.client.ClusterClient;
-import io.tamada.pg.process.RuntimeFiles;
+import io.tamada.pg.os.RuntimeFiles;
 import io.tamada.testkit.internal.Eventually;
 import java.io.File;
 import java.nio.file.Files;

@@ -1,0 +1,59 @@
+package io.tamada.pg.config.file;
+
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.pg.format.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// What the copies of the configuration files do not show of their originals. It travels with them
+/// in the data directory.
+record SourceFiles(ConfigDocument record) {
+    static final String FILE = "tamada.config.files";
+
+    /// Returns the content of the file.
+    ///
+    /// @param empty the values of `include_dir` that add no file
+    static String describe(Collection<Path> originals, List<String> empty) throws IOException {
+        Map<String, String> modes = new TreeMap<>();
+        for (Path file : originals) {
+            if (Files.exists(file)) {
+                modes.put(
+                        String.valueOf(file.getFileName()),
+                        PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+            }
+        }
+        return Json.compact(new TreeMap<>(Map.of("modes", modes, "empty", empty)));
+    }
+
+    /// Nothing is known of a source that runs Patroni or an earlier release.
+    static SourceFiles read(DataDirectory data) {
+        try {
+            return new SourceFiles(
+                    ConfigDocument.of(Json.parseObject(Files.readString(data.file(FILE)))));
+        } catch (IOException | JsonException _) {
+            return new SourceFiles(ConfigDocument.EMPTY);
+        }
+    }
+
+    Optional<Set<PosixFilePermission>> mode(Path file) {
+        return record.at("modes", String.valueOf(file.getFileName())) instanceof String mode
+                        && mode.matches("([r-][w-][x-]){3}")
+                ? Optional.of(PosixFilePermissions.fromString(mode))
+                : Optional.empty();
+    }
+
+    boolean isEmpty(String includeDirectory) {
+        return record.at("empty") instanceof List<?> all && all.contains(includeDirectory);
+    }
+}

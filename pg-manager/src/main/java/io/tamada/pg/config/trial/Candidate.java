@@ -1,0 +1,59 @@
+package io.tamada.pg.config.trial;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.internal.Values;
+import io.tamada.pg.internal.ControlledParameter;
+import io.tamada.pg.settings.Parameters;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.PgVersion;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A configuration that the user wants, before any trial.
+///
+/// @param problems messages about values that were already changed or ignored
+/// @param unusable the cluster-wide parameters that have their default because their value, given
+///   here, is invalid
+/// @param commands the recovery settings that a [CommandTrial] tries
+public record Candidate(
+        ServerConfig config,
+        List<String> problems,
+        Map<String, String> unusable,
+        Map<String, String> commands) {
+
+    public static Candidate of(
+            ServerSettings settings, ClusterSettings cluster, PgVersion version, MemberRole role) {
+        Parameters parameters = Parameters.configured(settings, version, role);
+        Map<String, String> unusable = new TreeMap<>();
+        cluster.document()
+                .section("postgresql", "parameters")
+                .root()
+                .forEach((name, value) -> {
+                    ControlledParameter controlled = ControlledParameter.named(name);
+                    String given = String.valueOf(value);
+                    if (value != null
+                            && controlled != null
+                            && controlled.fallback.equals(parameters.values().get(name))
+                            && (controlled.problem(given) != null
+                                    || isOtherNumber(given, controlled.fallback))) {
+                        unusable.put(name.toLowerCase(Locale.ROOT), given);
+                    }
+                });
+        return new Candidate(
+                ServerConfig.of(parameters, settings, role),
+                parameters.problems(),
+                unusable,
+                RecoverySettings.commands(settings, cluster));
+    }
+
+    private static boolean isOtherNumber(String one, String other) {
+        return Values.integer(one).isPresent()
+                && Values.integer(other).isPresent()
+                && !Values.integer(one).equals(Values.integer(other));
+    }
+}

@@ -1,0 +1,170 @@
+package io.tamada.pg.config.trial;
+
+import io.tamada.pg.hba.HbaRules;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.LocalAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which part of a candidate may be installed. It changes nothing, and takes a few runs of
+/// `postgres`.
+///
+/// A change is rejected only if the last good configuration does not fail in the same way. So a
+/// trial that cannot work on this host rejects nothing.
+final class ConfigTrial {
+
+    private static final String SOCKETS = "unix_socket_directories";
+
+    /// The settings that decide who can connect.
+    private static final Set<String> ACCESS = Set.of(ServerConfig.HBA, "hba_file", "ssl", SOCKETS);
+
+    private final PostgresInstance instance;
+    private final @Nullable ServerConfig lastGood;
+    private final Supplier<List<String>> members;
+    private final Map<ServerConfig, TrialOutcome> outcomes = new HashMap<>();
+    private final Map<ServerConfig, Optional<String>> logins = new HashMap<>();
+
+    /// @param lastGood null if there is nothing to keep instead of a change
+    /// @param members returns the hosts of the other members
+    ConfigTrial(
+            PostgresInstance instance,
+            @Nullable ServerConfig lastGood,
+            Supplier<List<String>> members) {
+        this.instance = instance;
+        this.lastGood = lastGood;
+        this.members = members;
+    }
+
+    Verdict judge(Candidate candidate) throws InterruptedException {
+        List<String> corrections = new ArrayList<>(candidate.problems());
+        ServerConfig valid = withValidValues(candidate, corrections);
+        ServerConfig good = lastGood;
+        List<CommandTrial.Refusal> commands =
+                instance.settings.trialStart
+                        ? CommandTrial.refusals(instance, candidate.commands())
+                        : List.of();
+        if (good == null || !instance.settings.trialStart) {
+            return new Verdict(
+                    valid,
+                    valid,
+                    corrections,
+                    List.of(),
+                    List.of(),
+                    new TrialOutcome.NotRun(
+                            good == null
+                                    ? "the server has not run yet"
+                                    : "postgresql.trial_start is off"),
+                    commands);
+        }
+        List<Culprits.Rejection> rejections =
+                Culprits.among(
+                        valid.changesFrom(good), out -> objection(valid.with(out, good), good));
+        ServerConfig accepted = valid;
+        for (Culprits.Rejection rejection : rejections) {
+            accepted = accepted.with(rejection.settings(), good);
+        }
+        TrialOutcome outcome = outcome(accepted);
+        if (outcome instanceof TrialOutcome.Passed passed) {
+            for (String name : accepted.parameters().keySet()) {
+                passed.warnings().stream()
+                        .filter(warning -> warning.contains("\"" + name + "\""))
+                        .forEach(warning ->
+                                corrections.add(ServerConfig.paths(Set.of(name)) + ": " + warning));
+            }
+        }
+        List<String> warnings =
+                lockOuts(accepted, good).partial().stream()
+                        .map(text -> "postgresql.pg_hba: " + text)
+                        .toList();
+        return new Verdict(valid, accepted, corrections, rejections, warnings, outcome, commands);
+    }
+
+    /// An invalid value is replaced by the last good one, if there is one.
+    private ServerConfig withValidValues(Candidate candidate, List<String> corrections)
+            throws InterruptedException {
+        Map<String, String> good = lastGood == null ? Map.of() : lastGood.parameters();
+        Map<String, String> kept = new HashMap<>();
+        candidate
+                .unusable()
+                .forEach((name, given) -> {
+                    String value = good.get(name);
+                    if (value != null) {
+                        String path = ServerConfig.paths(Set.of(name));
+                        kept.put(name, value);
+                        corrections.removeIf(text -> text.startsWith(path + ":"));
+                        corrections.add(path + ": '" + given + "' is not allowed: using " + value);
+                    }
+                });
+        ServerConfig config = candidate.config().with(kept);
+        return config.withOnly(
+                new ParameterTrial(instance.binaries)
+                        .valid(config.parameters(), good, corrections));
+    }
+
+    private @Nullable String objection(ServerConfig config, ServerConfig good)
+            throws InterruptedException {
+        if (outcome(config) instanceof TrialOutcome.Failed failed
+                && !failed.isLike(outcome(good))) {
+            return "PostgreSQL rejects it: " + failed.reason();
+        }
+        String violation = HostLimits.violation(instance, config, config.changesFrom(good));
+        if (violation == null
+                && !Collections.disjoint(config.changesFrom(good), LoginTrial.NAMES)) {
+            violation = loginFailure(config).orElse(null);
+        }
+        return violation != null ? violation : lockOuts(config, good).total();
+    }
+
+    private Optional<String> loginFailure(ServerConfig config) throws InterruptedException {
+        if (!logins.containsKey(config)) {
+            logins.put(config, Optional.ofNullable(LoginTrial.failure(instance, config)));
+        }
+        return logins.getOrDefault(config, Optional.empty());
+    }
+
+    private LockOuts lockOuts(ServerConfig config, ServerConfig good) throws InterruptedException {
+        if (Collections.disjoint(config.changesFrom(good), ACCESS)) {
+            return LockOuts.NONE;
+        }
+        ServerSettings settings = instance.settings;
+        List<String> hosts = new ArrayList<>(settings.connectAddress.hosts());
+        hosts.addAll(members.get());
+        return LockOuts.of(
+                rules(good), rules(config), settings, hosts.stream().distinct().toList());
+    }
+
+    private LockOuts.Rules rules(ServerConfig config) throws InterruptedException {
+        return new LockOuts.Rules(
+                HbaRules.of(instance.files.effectiveHba(config)),
+                outcome(config) instanceof TrialOutcome.Passed passed && passed.tlsOff(),
+                agentHost(config));
+    }
+
+    /// Follows from the settings alone: the verdict must be the same whether the server runs or
+    /// not.
+    private String agentHost(ServerConfig config) {
+        String sockets = config.parameters().getOrDefault(SOCKETS, "/").strip();
+        return instance.usesSocket(() -> instance.files.effectiveHba(config))
+                        && sockets.startsWith("/")
+                ? sockets
+                : LocalAddress.reachable(instance.settings.listen.host());
+    }
+
+    private TrialOutcome outcome(ServerConfig config) throws InterruptedException {
+        TrialOutcome outcome = outcomes.get(config);
+        if (outcome == null) {
+            outcome = TrialStart.run(instance, config);
+            outcomes.put(config, outcome);
+        }
+        return outcome;
+    }
+}

@@ -1,0 +1,94 @@
+package io.tamada.pg.config.trial;
+
+import io.tamada.pg.settings.ServerConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the changed settings that make a configuration fail, so that the other changes can take
+/// effect. Two settings that fail only together are both found.
+public final class Culprits {
+
+    /// Settings that stay out, and why.
+    public record Rejection(Set<String> settings, String reason) {
+
+        public String text() {
+            return ServerConfig.paths(settings) + ": " + reason;
+        }
+    }
+
+    /// Tries the configuration without some of its changes.
+    interface Trial {
+        /// @return null if it is acceptable, otherwise the first reason why not
+        @Nullable String without(Set<String> changes) throws InterruptedException;
+    }
+
+    /// The limit for each kind of search. Changes that neither has reached are rejected.
+    private static final int TRIALS_MAX = 200;
+
+    private Culprits() {}
+
+    static List<Rejection> among(Set<String> changes, Trial trial) throws InterruptedException {
+        List<Rejection> found = new ArrayList<>();
+        Set<String> out = new TreeSet<>();
+        int trials = 0;
+        while (!out.containsAll(changes)) {
+            String reason = trial.without(out);
+            if (reason == null) {
+                break;
+            }
+            Set<String> remaining = new TreeSet<>(changes);
+            remaining.removeAll(out);
+            Set<String> curing = new TreeSet<>();
+            Set<String> involved = new TreeSet<>();
+            for (Set<String> unit : units(remaining)) {
+                Set<String> more = new TreeSet<>(out);
+                more.addAll(unit);
+                String then = ++trials > TRIALS_MAX ? reason : trial.without(more);
+                if (!reason.equals(then)) {
+                    (then == null ? curing : involved).addAll(unit);
+                }
+            }
+            Set<String> blamed =
+                    !curing.isEmpty()
+                            ? curing
+                            : !involved.isEmpty() ? involved : necessary(remaining, out, trial);
+            if (blamed.isEmpty()) {
+                // The failure has not recurred.
+                break;
+            }
+            found.add(new Rejection(blamed, reason));
+            out.addAll(blamed);
+        }
+        return found;
+    }
+
+    /// Several changes fail alike, so that leaving out one shows nothing. Admits them one by one
+    /// instead.
+    private static Set<String> necessary(Set<String> suspects, Set<String> out, Trial trial)
+            throws InterruptedException {
+        Set<String> held = new TreeSet<>(suspects);
+        held.addAll(out);
+        for (Set<String> unit : units(suspects).stream().limit(TRIALS_MAX).toList()) {
+            held.removeAll(unit);
+            if (trial.without(held) != null) {
+                held.addAll(unit);
+            }
+        }
+        held.removeAll(out);
+        return held;
+    }
+
+    /// A certificate and its key work only together, so the TLS parameters are one unit.
+    private static List<Set<String>> units(Set<String> settings) {
+        Map<String, Set<String>> units = new TreeMap<>();
+        settings.forEach(name ->
+                units.computeIfAbsent(name.startsWith("ssl") ? "ssl" : name, _ -> new TreeSet<>())
+                        .add(name));
+        return List.copyOf(units.values());
+    }
+}

@@ -1,0 +1,158 @@
+package io.tamada.pg.config.trial;
+
+import io.tamada.dcs.libpq.LibpqEnvironment;
+import io.tamada.pg.hba.HbaRules;
+import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.LibpqDefaults;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the connections that new access rules refuse although the previous rules allowed them. A
+/// connection that neither seems to allow is ignored: it may come from a translated address.
+///
+/// @param total why the agent or all replication would be locked out; null if neither would
+/// @param partial the other connections that would be locked out
+record LockOuts(@Nullable String total, List<String> partial) {
+
+    private static final List<String> REQUIRE_TLS = List.of("require", "verify-ca", "verify-full");
+
+    static final LockOuts NONE = new LockOuts(null, List.of());
+
+    /// @param tlsOff whether the server has TLS disabled
+    /// @param agentHost the host or socket directory by which the agent connects
+    record Rules(HbaRules entries, boolean tlsOff, String agentHost) {}
+
+    /// @param host null for any host
+    private record Login(
+            String purpose, Credentials role, String database, @Nullable String host) {}
+
+    /// @param members the hosts of the members, including this one
+    static LockOuts of(Rules before, Rules after, ServerSettings settings, List<String> members) {
+
+        String agent =
+                refusal(before, agent(settings, before)) == null
+                        ? refused(after, agent(settings, after))
+                        : null;
+        String anywhere = lost(before, after, replication(settings, null));
+        List<Login> standbys =
+                members.stream()
+                        .map(host -> replication(settings, host))
+                        .filter(login -> refusal(before, login) == null)
+                        .toList();
+        List<String> lost =
+                new ArrayList<>(
+                        standbys.stream()
+                                .map(login -> lost(before, after, login))
+                                .filter(Objects::nonNull)
+                                .toList());
+        if (agent != null || anywhere != null) {
+            return new LockOuts(agent != null ? agent : anywhere, List.of());
+        }
+        if (!lost.isEmpty() && lost.size() == standbys.size()) {
+            return new LockOuts(lost.getFirst(), List.of());
+        }
+        if (settings.useRewind) {
+            members.stream()
+                    .map(host ->
+                            lost(
+                                    before,
+                                    after,
+                                    new Login(
+                                            "pg_rewind", settings.rewind, settings.database, host)))
+                    .filter(Objects::nonNull)
+                    .forEach(lost::add);
+        }
+        return new LockOuts(null, lost);
+    }
+
+    private static Login agent(ServerSettings settings, Rules rules) {
+        return new Login("the agent", settings.superuser, settings.database, rules.agentHost());
+    }
+
+    private static Login replication(ServerSettings settings, @Nullable String host) {
+        return new Login("replication", settings.replication, "replication", host);
+    }
+
+    private static @Nullable String lost(Rules before, Rules after, Login login) {
+        return refusal(before, login) == null ? refused(after, login) : null;
+    }
+
+    private static @Nullable String refused(Rules rules, Login login) {
+        String refusal = refusal(rules, login);
+        if (refusal == null) {
+            return null;
+        }
+        String host = login.host();
+        return "it would lock out %s (user %s%s): %s"
+                .formatted(
+                        login.purpose(),
+                        login.role().usernameOrSystemUser(),
+                        host == null
+                                ? ""
+                                : host.startsWith("/")
+                                        ? " on the Unix-domain socket"
+                                        : " from " + host,
+                        refusal);
+    }
+
+    /// Returns null unless the login is certain to fail.
+    private static @Nullable String refusal(Rules rules, Login login) {
+        Credentials role = login.role();
+        String user = role.usernameOrSystemUser();
+        boolean socket = login.host() != null && login.host().startsWith("/");
+        Map<String, String> tls =
+                socket ? role.tls() : LibpqEnvironment.ofProcess().complete(role.tls());
+        String mode = tls.getOrDefault("sslmode", "");
+        if (rules.tlsOff() && !socket && REQUIRE_TLS.contains(mode)) {
+            return "its sslmode is " + mode + ", but TLS is off";
+        }
+        if (rules.tlsOff() && "require".equals(tls.get("channel_binding"))) {
+            return "it requires channel binding, but TLS is off";
+        }
+
+        boolean noTls = rules.tlsOff() || mode.equals("disable");
+        List<HbaRules.Rule> possible =
+                rules.entries().candidates(login.database(), user, login.host(), noTls);
+        if (possible.isEmpty()) {
+            return rules.entries().candidates(login.database(), user, login.host(), false).isEmpty()
+                    ? "no entry matches"
+                    : "only a hostssl entry matches, but TLS is off";
+        }
+        return possible.stream().allMatch(rule -> refusal(rule, role) != null)
+                ? refusal(possible.getLast(), role)
+                : null;
+    }
+
+    private static @Nullable String refusal(HbaRules.Rule rule, Credentials role) {
+        String user = role.usernameOrSystemUser();
+        String why =
+                switch (rule.method()) {
+                    case "reject" -> "rejects it";
+                    case "scram-sha-256", "md5", "password" ->
+                            role.password() == null && !LibpqDefaults.mayHavePassword(user)
+                                    ? "requires a password, but none is configured"
+                                    : null;
+                    case "cert" ->
+                            role.tls().containsKey("sslcert") || LibpqDefaults.mayHaveCertificate()
+                                    ? null
+                                    : "requires a certificate, but none is configured";
+                    case "peer" ->
+                            rule.line().contains("map=")
+                                            || user.equals(System.getProperty("user.name"))
+                                    ? null
+                                    : "requires the operating system user of that name";
+                    default -> null;
+                };
+        return why == null ? null : "'" + shown(rule.line()) + "' " + why;
+    }
+
+    /// Returns an entry without the secrets of its LDAP or RADIUS options.
+    static String shown(String line) {
+        return line.strip()
+                .replaceAll("(?i)(\\w*(?:passw|secret)\\w*=)(\"[^\"]*\"|\\S+)", "$1******");
+    }
+}

@@ -1,0 +1,176 @@
+package io.tamada.pg.config.trial;
+
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Logs in to a temporary, empty cluster with the libraries that every session loads. A library can
+/// exist and still end the session, or crash it, so it is not tried on the real server.
+final class LoginTrial {
+
+    static final List<String> NAMES =
+            List.of("session_preload_libraries", "local_preload_libraries");
+
+    private static final String USER = "trial";
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    /// Stops the server when its standard input is closed, so also if the agent is killed.
+    private static final String SUPERVISOR = "exec 3<&0; (read _ <&3; kill -QUIT $$) & exec \"$@\"";
+
+    private LoginTrial() {}
+
+    /// @return why the login fails; null if it succeeds, or if the trial cannot tell
+    static @Nullable String failure(PostgresInstance instance, ServerConfig config)
+            throws InterruptedException {
+        if (NAMES.stream().allMatch(name -> config.parameters().getOrDefault(name, "").isBlank())) {
+            return null;
+        }
+        Path directory = null;
+        try {
+            directory = Files.createTempDirectory("tamada-trial-");
+            if (!new CommandRunner()
+                    .run(
+                            Command.of(
+                                    instance.binaries.path("initdb"),
+                                    "-D",
+                                    directory.toString(),
+                                    "-N",
+                                    // Its only socket is in this private directory.
+                                    "--auth-local=trust",
+                                    "--auth-host=reject",
+                                    "-U",
+                                    USER,
+                                    "--locale=C",
+                                    "-E",
+                                    "UTF8"),
+                            TIMEOUT)
+                    .succeeded()) {
+                return null;
+            }
+            writeConf(instance, config, directory);
+            Process server = start(instance, directory);
+            try {
+                return login(
+                        instance.target(
+                                new ServerAddress(directory.toString(), "1"),
+                                new Credentials(USER, null, null, Map.of()),
+                                "postgres"),
+                        config,
+                        server);
+            } finally {
+                stop(server);
+            }
+        } catch (IOException | SQLException e) {
+            return null;
+        } finally {
+            TrialStart.delete(directory);
+        }
+    }
+
+    /// A session's library may depend on a shared one, and on its own parameters.
+    private static void writeConf(PostgresInstance instance, ServerConfig config, Path directory)
+            throws IOException, InterruptedException {
+        Map<String, String> values = new TreeMap<>(config.parameters());
+        values.keySet().removeIf(name -> !name.contains("."));
+        for (String name : List.of("shared_preload_libraries", "dynamic_library_path")) {
+            String value = config.parameters().get(name);
+            values.put(name, value != null ? value : instance.configured(name));
+        }
+        values.values().removeIf(String::isEmpty);
+        values.putAll(
+                Map.of(
+                        "listen_addresses",
+                        "",
+                        "port",
+                        "1",
+                        "unix_socket_directories",
+                        directory.toString(),
+                        "shared_buffers",
+                        "1MB",
+                        "huge_pages",
+                        "off",
+                        "max_worker_processes",
+                        "0",
+                        "fsync",
+                        "off"));
+        StringBuilder text = new StringBuilder();
+        values.forEach((name, value) -> ConfigFiles.line(text, name, value));
+        Files.writeString(directory.resolve("postgresql.conf"), text);
+    }
+
+    private static Process start(PostgresInstance instance, Path directory) throws IOException {
+        ProcessBuilder builder =
+                new ProcessBuilder(
+                        "/bin/sh",
+                        "-c",
+                        SUPERVISOR,
+                        "sh",
+                        instance.binaries.path("postgres"),
+                        "-D",
+                        directory.toString());
+        CommandRunner.filter(builder.environment());
+        return builder.redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+    }
+
+    private static void stop(Process server) throws IOException, InterruptedException {
+        server.getOutputStream().close();
+        if (!server.waitFor(TIMEOUT)) {
+            CommandRunner.killTree(server.toHandle());
+        }
+    }
+
+    /// The first login, without the libraries, shows that they are the cause if the second fails.
+    private static @Nullable String login(Sql.Target target, ServerConfig config, Process server)
+            throws SQLException, InterruptedException {
+        try (Connection first = awaitLogin(target, server)) {
+            for (String name : NAMES) {
+                Sql.execute(
+                        first,
+                        "SELECT set_config('%1$s', %2$s, false); ALTER ROLE %3$s SET %1$s FROM CURRENT"
+                                .formatted(
+                                        name,
+                                        Sql.literal(config.parameters().getOrDefault(name, "")),
+                                        USER));
+            }
+        }
+        try (Connection _ = Sql.open(target)) {
+            return null;
+        } catch (SQLException e) {
+            return Sql.isTimeout(e) ? null : "no client could log in: " + Sql.problem(e);
+        }
+    }
+
+    private static Connection awaitLogin(Sql.Target target, Process server)
+            throws SQLException, InterruptedException {
+        Deadline by = Deadline.after(new SystemTime(), TIMEOUT);
+        while (true) {
+            try {
+                return Sql.open(target);
+            } catch (SQLException e) {
+                if (by.hasPassed() || server.waitFor(POLL)) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

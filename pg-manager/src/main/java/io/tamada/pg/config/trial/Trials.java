@@ -1,0 +1,260 @@
+package io.tamada.pg.config.trial;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.os.Job;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.PgVersion;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Tries the wanted configuration on a thread of its own, for all roles at once, so that neither
+/// the engine nor a promotion waits for it.
+public final class Trials implements AutoCloseable {
+
+    private static final System.Logger LOG = System.getLogger(Trials.class.getName());
+    private static final List<MemberRole> ROLES =
+            List.of(MemberRole.PRIMARY, MemberRole.REPLICA, MemberRole.STANDBY_LEADER);
+
+    private static final Duration RETRY_MIN = Duration.ofSeconds(4);
+    private static final Duration RETRY_MAX = Duration.ofMinutes(1);
+
+    /// Everything in the settings that a verdict depends on.
+    private record Question(
+            Map<MemberRole, Candidate> candidates, String program, boolean trialStart) {}
+
+    private record Request(PostgresInstance instance, ClusterSettings cluster, Question question) {}
+
+    /// @param delay the time until the trial is repeated, unless all verdicts are final
+    private record Answer(
+            Question question,
+            Map<MemberRole, Verdict> verdicts,
+            Duration delay,
+            Deadline repeat) {}
+
+    /// Receives the end of each trial.
+    public interface Listener {
+        /// @param installs whether the files may have to change
+        void decided(boolean installs) throws InterruptedException;
+    }
+
+    private final TimeSource time;
+    private final LastGood lastGood;
+    private final Listener listener;
+    private final Job worker;
+    private volatile Supplier<List<String>> members = List::of;
+
+    private @Nullable Request latest;
+    private @Nullable Answer answer;
+
+    /// The number of trials that were requested, and the last request that has an answer.
+    private long requested;
+
+    private long answered;
+    private boolean hasPassed;
+
+    public Trials(Background background, LastGood lastGood, Listener listener) {
+        time = background.time();
+        worker = background.job("configuration-trial");
+        this.lastGood = lastGood;
+        this.listener = listener;
+    }
+
+    public void useMembers(Supplier<List<String>> hosts) {
+        members = hosts;
+    }
+
+    /// Starts a trial unless these settings have had one.
+    ///
+    /// @return true if their verdict is there; otherwise the listener is called when it is
+    public boolean submit(PostgresInstance instance, ClusterSettings cluster)
+            throws InterruptedException {
+        Question question = question(instance, cluster);
+        synchronized (this) {
+            Request before = latest;
+            latest = new Request(instance, cluster, question);
+            if (before == null || !before.question().equals(question)) {
+                repeat();
+            }
+            return answer != null && answer.question().equals(question);
+        }
+    }
+
+    private static Question question(PostgresInstance instance, ClusterSettings cluster)
+            throws InterruptedException {
+        Map<MemberRole, Candidate> candidates = new EnumMap<>(MemberRole.class);
+        PgVersion version = instance.version();
+        for (MemberRole role : ROLES) {
+            candidates.put(role, Candidate.of(instance.settings, cluster, version, role));
+        }
+        return new Question(
+                candidates,
+                instance.binaries.path("postgres") + version,
+                instance.settings.trialStart);
+    }
+
+    /// Tries the same settings again, because files may have changed.
+    public synchronized void repeat() {
+        if (latest != null) {
+            requested++;
+            worker.request(this::work);
+        }
+    }
+
+    /// Repeats a trial that has not passed entirely, at growing intervals.
+    public synchronized void repeatIfDue() {
+        if (isDue()) {
+            repeat();
+        }
+    }
+
+    public synchronized boolean isDue() {
+        return !worker.isRunning()
+                && answer != null
+                && answer.question().trialStart()
+                && answer.repeat().hasPassed()
+                && !answer.verdicts().values().stream().allMatch(Verdict::isFinal);
+    }
+
+    /// Waits for the verdict of the last request.
+    public synchronized void awaitVerdict(Deadline by) throws InterruptedException {
+        long request = requested;
+        while (answered < request && worker.isRunning() && !by.hasPassed()) {
+            TimeUnit.NANOSECONDS.timedWait(this, by.remaining().toNanos());
+        }
+    }
+
+    /// Waits until the listener has returned as well.
+    public boolean awaitIdle(Deadline by) throws InterruptedException {
+        return worker.awaitIdle(by);
+    }
+
+    /// Whether this configuration was submitted last, and the listener has returned from its trial.
+    public synchronized boolean hasEnded(ClusterSettings cluster) {
+        return latest != null && latest.cluster().equals(cluster) && !worker.isRunning();
+    }
+
+    /// Returns the newest verdict, which may be that of earlier settings; null before the first.
+    public synchronized @Nullable Verdict verdict(MemberRole role) {
+        return answer == null
+                ? null
+                : answer.verdicts()
+                        .get(
+                                role.isPrimary()
+                                        ? MemberRole.PRIMARY
+                                        : ROLES.contains(role) ? role : MemberRole.REPLICA);
+    }
+
+    /// Returns the newest verdicts for all roles.
+    public synchronized List<Verdict> verdicts() {
+        return answer == null ? List.of() : List.copyOf(answer.verdicts().values());
+    }
+
+    /// Whether trial starts are known to work on this host.
+    public synchronized boolean hasPassed() {
+        return hasPassed;
+    }
+
+    /// Tries settings on the caller's thread, and installs nothing.
+    public Map<MemberRole, Verdict> check(PostgresInstance instance, ClusterSettings cluster)
+            throws InterruptedException {
+        return judge(new Request(instance, cluster, question(instance, cluster)));
+    }
+
+    private Map<MemberRole, Verdict> judge(Request request) throws InterruptedException {
+        ConfigTrial trial =
+                new ConfigTrial(request.instance(), lastGood.inForce(request.instance()), members);
+        Map<Candidate, Verdict> distinct = new HashMap<>();
+        Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);
+        for (Map.Entry<MemberRole, Candidate> e : request.question().candidates().entrySet()) {
+            Verdict verdict = distinct.get(e.getValue());
+            if (verdict == null) {
+                verdict = trial.judge(e.getValue());
+                distinct.put(e.getValue(), verdict);
+            }
+            verdicts.put(e.getKey(), verdict);
+        }
+        return verdicts;
+    }
+
+    private void work() throws InterruptedException {
+        Request wanted;
+        long request;
+        synchronized (this) {
+            if (answered == requested) {
+                return;
+            }
+            wanted = Objects.requireNonNull(latest);
+            request = requested;
+        }
+        listener.decided(accept(wanted.question(), judgeOrWaive(wanted), request));
+    }
+
+    /// An error of the trial itself must not freeze the configuration.
+    private Map<MemberRole, Verdict> judgeOrWaive(Request request) throws InterruptedException {
+        try {
+            return judge(request);
+        } catch (RuntimeException e) {
+            LOG.log(System.Logger.Level.ERROR, "Could not try the configuration", e);
+            Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);
+            request.question()
+                    .candidates()
+                    .forEach((role, candidate) ->
+                            verdicts.put(
+                                    role,
+                                    new Verdict(
+                                            candidate.config(),
+                                            candidate.config(),
+                                            candidate.problems(),
+                                            List.of(),
+                                            List.of(),
+                                            new TrialOutcome.NotRun(e.toString()),
+                                            List.of())));
+            return verdicts;
+        }
+    }
+
+    /// @return true if there is something new to install
+    private synchronized boolean accept(
+            Question question, Map<MemberRole, Verdict> verdicts, long request) {
+        if (latest == null || !latest.question().equals(question)) {
+            return false;
+        }
+        Answer before = answer;
+        boolean same =
+                before != null
+                        && before.question().equals(question)
+                        && accepted(before.verdicts()).equals(accepted(verdicts));
+        Duration doubled = before != null && same ? before.delay().multipliedBy(2) : RETRY_MIN;
+        Duration delay = doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX;
+        answer = new Answer(question, verdicts, delay, Deadline.after(time, delay));
+        answered = request;
+        hasPassed |=
+                verdicts.values().stream()
+                        .anyMatch(v -> v.outcome() instanceof TrialOutcome.Passed);
+        notifyAll();
+        return !same;
+    }
+
+    private static List<List<Object>> accepted(Map<MemberRole, Verdict> verdicts) {
+        return verdicts.values().stream()
+                .map(verdict -> List.of(verdict.accepted(), verdict.refusedCommands()))
+                .toList();
+    }
+
+    /// Ends the trial in progress, so that nothing is installed afterwards.
+    @Override
+    public void close() {
+        worker.interrupt();
+    }
+}

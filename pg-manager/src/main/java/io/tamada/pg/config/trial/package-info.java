@@ -1,0 +1,5 @@
+/// Tries a configuration before it is installed.
+@NullMarked
+package io.tamada.pg.config.trial;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,47 @@
+package io.tamada.pg.data;
+
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.DataDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+
+/// Marks data that was cloned or restored, and has not caught up with a leader since. A
+/// `backup_label` shows that too, but only until the first start.
+public record CopyMark(DataDirectory data) {
+
+    private static final String FILE = "tamada.copied";
+
+    public boolean isSet() {
+        return Files.exists(data.file(FILE)) || isBackup();
+    }
+
+    /// Rewound data has a label too, but it has all WAL that the leader had at the rewind.
+    private boolean isBackup() {
+        try {
+            return data.hasBackupLabel()
+                    && !Files.readAllLines(data.file("backup_label"), StandardCharsets.ISO_8859_1)
+                            .contains("BACKUP METHOD: pg_rewind");
+        } catch (IOException e) {
+            return data.hasBackupLabel();
+        }
+    }
+
+    public void set() throws IOException {
+        DurableFiles.write(data.file(FILE), "", DurableFiles.permissionsIn(data.root()));
+    }
+
+    /// Call this before a start, in which PostgreSQL renames the label.
+    public void keep() throws IOException {
+        if (isBackup()) {
+            set();
+        }
+    }
+
+    /// Removes the mark, without flushing the directory. A failure leaves it for the next call.
+    ///
+    /// @return whether it was removed
+    public boolean clear() {
+        return data.file(FILE).toFile().delete();
+    }
+}

@@ -1,0 +1,102 @@
+package io.tamada.pg.data;
+
+import io.tamada.ha.model.SystemId;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// The progress of a bootstrap or a clone.
+public final class DataCreation {
+
+    /// @param filling the data directory is being populated, so its content is not valid yet
+    /// @param bootstrapping a bootstrap is in progress: no callbacks and no role changes
+    /// @param created what this manager last created in the data directory; null for nothing
+    private record State(boolean filling, boolean bootstrapping, @Nullable Intent created) {}
+
+    private volatile State state = new State(false, false, null);
+
+    /// Held while the data directory must not be populated.
+    private final Object directory = new Object();
+
+    private volatile @Nullable SystemId cluster;
+
+    private final AtomicBoolean seenEmpty = new AtomicBoolean();
+
+    /// Called when a probe finds no data.
+    public void seenEmpty() {
+        seenEmpty.set(true);
+    }
+
+    /// Whether a probe has found no data since this was last asked, or data was created.
+    public boolean takeSeenEmpty() {
+        return seenEmpty.getAndSet(false);
+    }
+
+    /// Returns the cluster to which a copy must belong; null if it is unknown.
+    public @Nullable SystemId cluster() {
+        return cluster;
+    }
+
+    public void expect(@Nullable SystemId id) {
+        cluster = id;
+    }
+
+    public boolean isFilling() {
+        return state.filling();
+    }
+
+    public boolean isBootstrapping() {
+        return state.bootstrapping();
+    }
+
+    /// Returns the data that a failed bootstrap may move aside; null for none.
+    public @Nullable Intent created() {
+        return state.created();
+    }
+
+    /// @param resumed the data of an interrupted bootstrap; null for none
+    public synchronized void bootstrapBegins(@Nullable Intent resumed) {
+        state = new State(state.filling(), true, resumed);
+    }
+
+    public synchronized void bootstrapEnds() {
+        state = new State(state.filling(), false, state.created());
+    }
+
+    public void fillBegins() {
+        synchronized (directory) {
+            filling(true);
+        }
+    }
+
+    public void fillEnds() {
+        seenEmpty.set(false);
+        filling(false);
+    }
+
+    private synchronized void filling(boolean filling) {
+        state = new State(filling, state.bootstrapping(), state.created());
+    }
+
+    public synchronized void hasCreated(Intent data) {
+        state = new State(state.filling(), state.bootstrapping(), data);
+    }
+
+    public synchronized void forgetCreated() {
+        state = new State(state.filling(), state.bootstrapping(), null);
+    }
+
+    /// Runs a short operation in the data directory, and blocks populating it in the meantime.
+    ///
+    /// @return null if the directory is being populated
+    public <T> @Nullable T unlessFilling(FileWork<T> work) throws IOException {
+        synchronized (directory) {
+            return isFilling() ? null : work.run();
+        }
+    }
+
+    /// A file operation.
+    public interface FileWork<T> {
+        T run() throws IOException;
+    }
+}

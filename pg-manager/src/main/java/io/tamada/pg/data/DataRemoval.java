@@ -1,0 +1,240 @@
+package io.tamada.pg.data;
+
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.os.CheckedDirectories;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The only code that deletes or moves a data directory. Outside the directory it touches only what
+/// the [Intent] covers. A symbolic link does not prove ownership, because a copy may link to its
+/// source's files.
+public final class DataRemoval {
+
+    private static final System.Logger LOG = System.getLogger(DataRemoval.class.getName());
+
+    /// No new bootstrap starts once this many failed ones are kept.
+    private static final int FAILED_MAX = 5;
+
+    private static final String FAILED = ".failed";
+
+    private DataRemoval() {}
+
+    /// Deletes the content. The directories themselves stay, because they may be mount points.
+    public static void delete(
+            DataDirectory data, Intent intent, CheckedDirectories checked, String why)
+            throws IOException {
+        checked.verify();
+        if (!data.isEmpty()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Deleting the content of the data directory {0}: {1}",
+                    data.root(),
+                    why);
+        }
+        // Delete the control file first, so that partly deleted data cannot be started.
+        if (Files.deleteIfExists(data.file("global/pg_control"))) {
+            DurableFiles.sync(data.file("global"));
+        }
+        for (Path directory : intent.walDirectories()) {
+            deleteEntries(directory, _ -> true, checked);
+        }
+        for (Path location : intent.tablespaces()) {
+            deleteEntries(location, intent::coversInTablespace, checked);
+        }
+        deleteEntries(data.root(), _ -> true, checked);
+    }
+
+    /// Deletes through the open directory, so that a mount on its path cannot redirect that.
+    private static void deleteEntries(
+            Path directory, DirectoryStream.Filter<Path> covered, CheckedDirectories checked)
+            throws IOException {
+        if (Files.notExists(directory)) {
+            return;
+        }
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, covered)) {
+            checked.verify();
+            boolean _ = deleteEntries(entries);
+        } catch (DirectoryIteratorException e) {
+            throw new IOException("could not list " + directory, e);
+        }
+    }
+
+    /// @return false if the directory is a mount point with `lost+found`
+    private static boolean deleteEntries(DirectoryStream<Path> entries) throws IOException {
+        boolean emptied = true;
+        for (Path entry : entries) {
+            if (entry.endsWith("lost+found")) {
+                emptied = false;
+            } else if (entries instanceof SecureDirectoryStream<Path> open) {
+                deleteEntry(open, entry);
+            } else {
+                deleteTree(entry);
+            }
+        }
+        return emptied;
+    }
+
+    private static void deleteEntry(SecureDirectoryStream<Path> open, Path entry)
+            throws IOException {
+        Path name = entry.getFileName();
+        try {
+            if (!open.getFileAttributeView(
+                            name, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .readAttributes()
+                    .isDirectory()) {
+                open.deleteFile(name);
+                return;
+            }
+            try (DirectoryStream<Path> below =
+                    open.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
+                if (deleteEntries(below)) {
+                    open.deleteDirectory(name);
+                }
+            }
+        } catch (NoSuchFileException _) {
+            // It is gone already.
+        } catch (FileSystemException e) {
+            throw new IOException("could not delete " + entry + ": " + e, e);
+        }
+    }
+
+    private static List<Path> covered(Path location, Intent intent) throws IOException {
+        return DataDirectory.entries(location).stream().filter(intent::coversInTablespace).toList();
+    }
+
+    public static void deleteContent(Path directory) throws IOException {
+        DataDirectory.each(directory, DataRemoval::deleteTree);
+    }
+
+    /// Does not follow symbolic links.
+    public static void deleteTree(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            deleteContent(path);
+            if (Files.exists(path.resolve("lost+found"))) {
+                return;
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
+    /// Returns why no further bootstrap may start; null if the limit has not been reached.
+    public static @Nullable String tooManyFailures(DataDirectory data) {
+        Path last = numbered(data.root(), FAILED, FAILED_MAX);
+        return Files.exists(last)
+                ? "%d failed bootstraps have been kept, up to %s: delete them to allow another attempt"
+                        .formatted(FAILED_MAX, last)
+                : null;
+    }
+
+    /// Renames the directory to `….failed`, `….failed.2` and so on, and likewise what it covers.
+    public static void moveAside(DataDirectory data, Intent intent) throws IOException {
+        Map<Path, Path> moved = new HashMap<>();
+        Map<String, Path> links = data.links();
+        if (data.isEmpty()) {
+            return;
+        }
+        Path aside = Files.move(data.root(), freeName(data.root(), FAILED));
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "Moved the data of the failed bootstrap to {0}",
+                aside);
+        for (Path directory : intent.walDirectories()) {
+            moved.put(directory, moveEntries(directory, DataDirectory.entries(directory), FAILED));
+        }
+        for (Path location : intent.tablespaces()) {
+            moved.put(location, moveEntries(location, covered(location, intent), FAILED));
+        }
+        for (Map.Entry<String, Path> link : links.entrySet()) {
+            Path target = moved.get(link.getValue());
+            if (target == null) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "{0} was not moved because it may belong to another data directory."
+                                + " Empty it if the next bootstrap needs it",
+                        link.getValue());
+            } else {
+                Files.delete(aside.resolve(link.getKey()));
+                Files.createSymbolicLink(aside.resolve(link.getKey()), target);
+            }
+        }
+    }
+
+    /// Moves entries of a directory to `NAME.kept`, `NAME.kept.2` and so on, and returns that
+    /// directory.
+    public static Path keep(Path directory, List<Path> entries, Path name) throws IOException {
+        Path aside = moveEntries(name, entries, ".kept");
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "Moved files of unknown origin from {0} to {1}",
+                directory,
+                aside);
+        return aside;
+    }
+
+    /// @return where the entries are now
+    private static Path moveEntries(Path directory, List<Path> entries, String suffix)
+            throws IOException {
+        if (entries.isEmpty()) {
+            return directory;
+        }
+        Path aside =
+                Files.createDirectory(
+                        freeName(directory, suffix),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rwx------")));
+        for (Path entry : entries) {
+            moveTree(entry, aside.resolve(entry.getFileName()));
+        }
+        return aside;
+    }
+
+    /// Moves a file or directory durably, also to another file system or into an existing
+    /// directory.
+    public static void moveTree(Path from, Path to) throws IOException {
+        if (Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS)
+                && (Files.exists(to) || !isSameDevice(from, to.getParent()))) {
+            DurableFiles.createDirectories(to, Files.getPosixFilePermissions(from));
+            DataDirectory.each(from, entry -> moveTree(entry, to.resolve(entry.getFileName())));
+            Files.delete(from);
+        } else {
+            Files.move(from, to);
+        }
+        if (Files.isRegularFile(to, LinkOption.NOFOLLOW_LINKS)
+                || Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
+            DurableFiles.sync(to);
+        }
+    }
+
+    private static boolean isSameDevice(Path one, @Nullable Path other) throws IOException {
+        return other != null
+                && Files.exists(other)
+                && Files.getFileStore(one).equals(Files.getFileStore(other));
+    }
+
+    private static Path freeName(Path directory, String suffix) {
+        int number = 1;
+        while (Files.exists(numbered(directory, suffix, number), LinkOption.NOFOLLOW_LINKS)) {
+            number++;
+        }
+        return numbered(directory, suffix, number);
+    }
+
+    private static Path numbered(Path directory, String suffix, int number) {
+        return directory.resolveSibling(
+                directory.getFileName() + suffix + (number == 1 ? "" : "." + number));
+    }
+}

@@ -1,0 +1,235 @@
+package io.tamada.pg.data;
+
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.os.Mounts;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.RuntimeFiles;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Stores an [Intent] on disk, so that it survives a crash of the agent or the host.
+///
+/// The file is `DATA_DIR.intent`, because the tools require an empty data directory. If the parent
+/// directory is not writable, the file is stored next to the password file.
+public final class IntentFile {
+
+    private static final System.Logger LOG = System.getLogger(IntentFile.class.getName());
+
+    private final DataDirectory data;
+    private final List<Path> places;
+    private final List<Path> methodPlaces;
+
+    public IntentFile(DataDirectory data, Path pgpass) {
+        this.data = data;
+        Path root = data.root();
+        String unique =
+                UUID.nameUUIDFromBytes(root.toString().getBytes(StandardCharsets.UTF_8)).toString();
+        places =
+                List.of(
+                        root.resolveSibling(root.getFileName() + ".intent"),
+                        pgpass.resolveSibling("tamada-" + unique + ".intent"));
+        methodPlaces =
+                places.stream()
+                        .map(file -> file.resolveSibling(file.getFileName() + ".method"))
+                        .toList();
+    }
+
+    /// Returns when the record is durable.
+    ///
+    /// @throws IOException if neither location is writable; the operation must not start then
+    public void write(Intent intent) throws IOException {
+        Properties p = new Properties();
+        p.setProperty("operation", intent.kind().name());
+        p.setProperty("version", intent.version());
+        p.setProperty("timeline", Integer.toString(intent.timeline()));
+        p.setProperty("inode", inode());
+        p.setProperty("boot", OsProcess.bootId());
+        intent.walDirectories().forEach(path -> p.setProperty("wal." + p.size(), path.toString()));
+        intent.tablespaces()
+                .forEach(path -> p.setProperty("tablespace." + p.size(), path.toString()));
+        intent.links().forEach((name, path) -> p.setProperty("link." + name, path.toString()));
+        Stream.of(Set.of(data.root()), intent.walDirectories(), intent.tablespaces())
+                .flatMap(Set::stream)
+                .forEach(path -> p.setProperty("mount." + path, Mounts.of(path).point()));
+        StringWriter text = new StringWriter();
+        p.store(
+                text,
+                "Work of Tamada on "
+                        + data.root()
+                        + ". Delete this file if you replace that data by hand.");
+        write(places, text.toString());
+        methodEnded();
+    }
+
+    /// Notes that a user's method runs, until the next change of the intent. It may replace the
+    /// directory, to which the intent then no longer applies.
+    ///
+    /// @param place that of the directory when the method began
+    public void methodRuns(String place) throws IOException {
+        write(methodPlaces, place);
+    }
+
+    public void methodEnded() throws IOException {
+        delete(methodPlaces);
+    }
+
+    /// Returns the file that [#methodRuns] has left; null for none.
+    public @Nullable Path unfinishedMethod() {
+        for (Path file : methodPlaces) {
+            try {
+                if (RuntimeFiles.isOwn(file)) {
+                    return file;
+                }
+            } catch (IOException _) {
+                // The method has just ended.
+            }
+        }
+        return null;
+    }
+
+    private static void write(List<Path> files, String text) throws IOException {
+        try {
+            write(files.getFirst(), text);
+        } catch (IOException e) {
+            write(files.getLast(), text);
+        }
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        Files.createDirectories(file.getParent());
+        boolean _ = DurableFiles.write(file, text, DurableFiles.OWNER_ONLY);
+    }
+
+    public void delete() throws IOException {
+        methodEnded();
+        delete(places);
+    }
+
+    private static void delete(List<Path> files) throws IOException {
+        for (Path file : files) {
+            if (RuntimeFiles.isOwn(file) && Files.deleteIfExists(file)) {
+                DurableFiles.sync(file.resolveSibling("."));
+            }
+        }
+    }
+
+    /// The recorded intent; null when there is none, or when it no longer describes the directory.
+    public @Nullable Intent read() {
+        for (Path file : places) {
+            try {
+                if (RuntimeFiles.isOwn(file)) {
+                    return read(file);
+                }
+            } catch (IOException | IllegalArgumentException e) {
+                // The task that has finished the work may have just deleted the file.
+                boolean deleted =
+                        e instanceof NoSuchFileException gone
+                                && file.toString().equals(gone.getFile());
+                LOG.log(
+                        deleted ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+                        "Ignoring intent file {0}: {1}",
+                        file,
+                        e.toString());
+            }
+        }
+        return null;
+    }
+
+    /// Returns the recorded operation; [Intent.Kind#NONE] without a record.
+    public Intent.Kind kind() {
+        Intent intent = read();
+        return intent == null ? Intent.Kind.NONE : intent.kind();
+    }
+
+    private @Nullable Intent read(Path file) throws IOException {
+        Properties p = new Properties();
+        p.load(new StringReader(Files.readString(file)));
+        Intent intent =
+                new Intent(
+                        Intent.Kind.valueOf(p.getProperty("operation", "")),
+                        p.getProperty("version", ""),
+                        directories(p, "wal."),
+                        directories(p, "tablespace."),
+                        paths(p, "link."),
+                        Integer.parseInt(p.getProperty("timeline", "0")));
+        String inode = p.getProperty("inode", "");
+        FileTime recorded = Files.getLastModifiedTime(file);
+        boolean replaced =
+                inode.isEmpty()
+                        ? !isOnSameMount(p, data.root()) || wasCreatedBefore(recorded)
+                        : !inode().isEmpty() && !inode.equals(inode());
+        boolean sameBoot = OsProcess.bootId().equals(p.getProperty("boot"));
+        return !replaced && stillApplies(intent.kind(), recorded, sameBoot) ? intent : null;
+    }
+
+    /// A record without an inode covers the directory that its operation creates, and not one that
+    /// existed elsewhere. A file system without creation times gives the time of the last change.
+    private boolean wasCreatedBefore(FileTime recorded) throws IOException {
+        try {
+            BasicFileAttributes root = Files.readAttributes(data.root(), BasicFileAttributes.class);
+            return root.creationTime().compareTo(recorded) < 0;
+        } catch (NoSuchFileException _) {
+            return false;
+        }
+    }
+
+    /// Data on which a server has since been started is no longer a leftover.
+    private boolean stillApplies(Intent.Kind kind, FileTime recorded, boolean sameBoot)
+            throws IOException {
+        Path options = data.file("postmaster.opts");
+        boolean started =
+                Files.exists(options) && Files.getLastModifiedTime(options).compareTo(recorded) > 0;
+        return switch (kind) {
+            case NONE, CLONE, BOOTSTRAP -> !started;
+            case RECOVERY -> data.hasData();
+            // After a host crash, the files do not show which writes reached the disk.
+            case REWIND ->
+                    !started
+                            && !data.isEmpty()
+                            && (!sameBoot || RewindTraces.isPartial(data, recorded));
+        };
+    }
+
+    private static Set<Path> directories(Properties p, String prefix) {
+        return paths(p, prefix).values().stream()
+                .filter(path -> isOnSameMount(p, path))
+                .collect(Collectors.toSet());
+    }
+
+    /// A record does not cover a volume that was mounted later. Those up to 0.4.0 name no mounts.
+    private static boolean isOnSameMount(Properties p, Path directory) {
+        String recorded = p.getProperty("mount." + directory, "");
+        return recorded.isEmpty() || recorded.equals(Mounts.of(directory).point());
+    }
+
+    private static Map<String, Path> paths(Properties p, String prefix) {
+        return p.stringPropertyNames().stream()
+                .filter(name -> name.startsWith(prefix))
+                .collect(
+                        Collectors.toMap(
+                                name -> name.substring(prefix.length()),
+                                name -> Path.of(p.getProperty(name))));
+    }
+
+    private String inode() throws IOException {
+        return Files.exists(data.root())
+                ? Files.getAttribute(data.root(), "unix:ino").toString()
+                : "";
+    }
+}

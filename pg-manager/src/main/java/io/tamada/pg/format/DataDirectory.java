@@ -1,0 +1,389 @@
+package io.tamada.pg.format;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.PgVersion;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A PostgreSQL data directory.
+public final class DataDirectory {
+
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
+
+    private static final String UNFINISHED = "backup_manifest.tmp";
+
+    /// The files that PostgreSQL and its tools create in a data directory. A directory with other
+    /// files and no cluster is not replaced, because `data_dir` may be wrong.
+    private static final Set<String> OWN_NAMES =
+            Set.of(
+                    "base",
+                    "global",
+                    "log",
+                    "lost+found",
+                    "backup_label",
+                    "backup_label.old",
+                    "backup_manifest",
+                    UNFINISHED,
+                    "tablespace_map",
+                    "tablespace_map.old",
+                    "current_logfiles",
+                    "standby.signal",
+                    "recovery.signal",
+                    "recovery.conf",
+                    "recovery.done",
+                    "postmaster.opts",
+                    "postmaster.pid",
+                    ServerSettings.DYNAMIC_COPY);
+
+    /// The widest permissions that PostgreSQL accepts.
+    private static final Set<PosixFilePermission> ALLOWED =
+            PosixFilePermissions.fromString("rwxr-x---");
+
+    private final Path root;
+
+    public DataDirectory(Path root) {
+        this.root = root;
+    }
+
+    public Path root() {
+        return root;
+    }
+
+    public Path file(String name) {
+        return root.resolve(name);
+    }
+
+    /// Whether the directory is missing or empty.
+    public boolean isEmpty() throws IOException {
+        return isEmpty(root);
+    }
+
+    /// The same for any directory.
+    public static boolean isEmpty(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.allMatch(entry -> entry.endsWith("lost+found"));
+        } catch (NoSuchFileException _) {
+            return true;
+        }
+    }
+
+    /// An action on a file.
+    public interface Visitor {
+        void visit(Path entry) throws IOException;
+    }
+
+    /// Visits the [#entries] without holding them in memory: a database may have millions of files.
+    public static void each(Path directory, Visitor visitor) throws IOException {
+        if (Files.notExists(directory)) {
+            return;
+        }
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                if (!entry.endsWith("lost+found")) {
+                    visitor.visit(entry);
+                }
+            }
+        } catch (DirectoryIteratorException e) {
+            throw new IOException("could not list " + directory, e);
+        }
+    }
+
+    /// Returns the matching names of the [#entries], which take much less memory than their paths.
+    public static List<String> names(Path directory, Predicate<String> wanted) throws IOException {
+        List<String> names = new ArrayList<>();
+        each(
+                directory,
+                entry -> {
+                    String name = String.valueOf(entry.getFileName());
+                    if (wanted.test(name)) {
+                        names.add(name);
+                    }
+                });
+        return names;
+    }
+
+    /// The entries of a directory without `lost+found`; none when it is missing. Not for a
+    /// directory that grows with the data.
+    public static List<Path> entries(Path directory) throws IOException {
+        if (Files.notExists(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> !entry.endsWith("lost+found")).toList();
+        }
+    }
+
+    /// Returns why a non-empty directory contains no cluster that could be started.
+    public String incompleteness() {
+        String reason;
+        if (Files.exists(file("global/pg_control.old"))) {
+            reason =
+                    "was upgraded with pg_upgrade --link and shares its files with the "
+                            + "new cluster";
+        } else if (isUnfinishedCopy()) {
+            reason = "contains an incomplete base backup";
+        } else {
+            reason =
+                    "is not empty but has no "
+                            + (Files.exists(file("PG_VERSION"))
+                                    ? "global/pg_control"
+                                    : "PG_VERSION");
+        }
+        return "data directory " + root + " " + reason;
+    }
+
+    /// The tablespace locations that an earlier release noted for a base backup that did not
+    /// finish.
+    public List<Path> legacyTablespaces() throws IOException {
+        return Files.exists(legacyNote())
+                ? Files.readAllLines(legacyNote()).stream().map(Path::of).toList()
+                : List.of();
+    }
+
+    public void forgetLegacyTablespaces() throws IOException {
+        Files.deleteIfExists(legacyNote());
+    }
+
+    private Path legacyNote() {
+        return root.resolveSibling(root.getFileName() + ".copying");
+    }
+
+    /// Whether the directory contains a complete cluster. Files that cannot be checked, because of
+    /// permissions or disk errors, are assumed to exist: a directory without data may be
+    /// overwritten.
+    public boolean hasData() {
+        return Files.isDirectory(root)
+                && !Files.notExists(file("PG_VERSION"))
+                && !Files.notExists(file("global/pg_control"))
+                && !isUnfinishedCopy();
+    }
+
+    /// `pg_basebackup` renames the manifest once everything is durable. A copy that was aborted
+    /// earlier may look complete but lack its last writes. Once a server has started from it, it is
+    /// treated as a normal cluster.
+    private boolean isUnfinishedCopy() {
+        return Files.exists(file(UNFINISHED)) && !Files.exists(file("postmaster.opts"));
+    }
+
+    /// Marks the copy as complete after a custom method has succeeded, even if it copied a
+    /// temporary manifest.
+    public void finished() throws IOException {
+        Files.deleteIfExists(file(UNFINISHED));
+    }
+
+    /// Returns null if the directory may be populated, otherwise the reason.
+    public @Nullable String foreignContent() {
+        if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
+            return null;
+        }
+        if (!Files.isDirectory(root)) {
+            return root + " is not a directory: set postgresql.data_dir to another path";
+        }
+        try {
+            return foreignEntries().stream()
+                    .findFirst()
+                    .map(Path::getFileName)
+                    .map(name ->
+                            root
+                                    + " contains files that do not belong to PostgreSQL, such as "
+                                    + name
+                                    + ": set postgresql.data_dir to another path, or move the files away")
+                    .orElse(null);
+        } catch (IOException e) {
+            return "could not read data directory "
+                    + root
+                    + " ("
+                    + Errors.text(e)
+                    + "): make the agent's user its owner";
+        }
+    }
+
+    /// Returns the entries that neither PostgreSQL nor its tools create.
+    public List<Path> foreignEntries() throws IOException {
+        return entries(root).stream().filter(e -> !isOwn(e.getFileName().toString())).toList();
+    }
+
+    /// Whether at least a part of a cluster is there.
+    public boolean hasRemains() {
+        return Files.exists(file("PG_VERSION"))
+                || (Files.exists(file("base")) && Files.exists(file("global")));
+    }
+
+    private static boolean isOwn(String name) {
+        return OWN_NAMES.contains(name)
+                || name.startsWith("pg_")
+                || name.startsWith("PG_")
+                || name.startsWith("tamada.")
+                || name.startsWith("postgresql.")
+                || name.endsWith(".conf")
+                || name.endsWith(".backup")
+                || name.endsWith(".log")
+                || name.endsWith(".log.1")
+                || name.endsWith(".history");
+    }
+
+    public PgVersion version() {
+        try {
+            return PgVersion.parse(Files.readString(file("PG_VERSION")).strip());
+        } catch (IOException e) {
+            return PgVersion.UNKNOWN;
+        }
+    }
+
+    public Path walDirectory() {
+        Path old = file("pg_xlog");
+        return Files.isDirectory(old) ? old : file("pg_wal");
+    }
+
+    /// Returns the size of a WAL segment; 0 if none can be found.
+    public long segmentSize() {
+        try {
+            // A segment that is being restored or has just been removed is shorter.
+            return segments().limit(4).mapToLong(file -> file.toFile().length()).max().orElse(0);
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    public Stream<Path> segments() throws IOException {
+        return names(walDirectory(), SEGMENT.asMatchPredicate()).stream()
+                .map(walDirectory()::resolve);
+    }
+
+    public boolean hasStandbySignal() {
+        return Files.exists(file("standby.signal")) || Files.exists(file("recovery.conf"));
+    }
+
+    public boolean hasRecoverySignal() {
+        return hasStandbySignal() || Files.exists(file("recovery.signal"));
+    }
+
+    public boolean hasBackupLabel() {
+        return Files.exists(file("backup_label"));
+    }
+
+    /// Returns the history of a timeline; empty for timeline 1, null if the file is missing or
+    /// invalid.
+    public @Nullable TimelineHistory history(Timeline timeline) {
+        if (timeline.value() == 1) {
+            return TimelineHistory.EMPTY;
+        }
+        try {
+            Path file =
+                    walDirectory()
+                            .resolve(String.format(Locale.ROOT, "%08X.history", timeline.value()));
+            // A reason can hold the name of a restore point, in the encoding of any database.
+            return parseHistory(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+        } catch (IOException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /// Returns the [effective][TimelineHistory#effective] history; null as for [#history].
+    public @Nullable TimelineHistory effectiveHistory(Timeline timeline) {
+        TimelineHistory written = history(timeline);
+        return written == null ? null : written.effective();
+    }
+
+    /// Each line: parent timeline, switch position and reason, with tabs between; `#` begins a
+    /// comment.
+    public static TimelineHistory parseHistory(String text) {
+        List<TimelineHistory.Switch> switches = new ArrayList<>();
+        for (String line : text.lines().toList()) {
+            String[] parts = line.strip().split("\\s+", 3);
+            if (parts.length >= 2 && !parts[0].startsWith("#")) {
+                String reason = parts.length == 3 ? parts[2] : "";
+                switches.add(
+                        new TimelineHistory.Switch(
+                                Timeline.of(Integer.parseInt(parts[0])),
+                                Lsn.parse(parts[1]),
+                                reason,
+                                null,
+                                null));
+            }
+        }
+        return new TimelineHistory(switches);
+    }
+
+    /// Removes permissions that would prevent the server from starting; a custom method may have
+    /// set them. Group read access is allowed.
+    public void closeToOthers() throws IOException {
+        Set<PosixFilePermission> now = Files.getPosixFilePermissions(root);
+        if (!ALLOWED.containsAll(now)) {
+            Set<PosixFilePermission> narrowed = EnumSet.copyOf(now);
+            narrowed.retainAll(PosixFilePermissions.fromString("rwx------"));
+            Files.setPosixFilePermissions(root, narrowed);
+        }
+    }
+
+    /// Where `pg_wal` and the links in `pg_tblspc` point, by their paths in the data directory.
+    public Map<String, Path> links() throws IOException {
+        List<Path> candidates = new ArrayList<>(List.of(file("pg_wal"), file("pg_xlog")));
+        candidates.addAll(entries(file("pg_tblspc")));
+        Map<String, Path> links = new TreeMap<>();
+        for (Path link : candidates) {
+            if (Files.isSymbolicLink(link)) {
+                links.put(
+                        root.relativize(link).toString(),
+                        link.resolveSibling(Files.readSymbolicLink(link)).normalize());
+            }
+        }
+        return links;
+    }
+
+    /// Flushes the data with its WAL and tablespaces, after another program has written it.
+    public void sync() throws IOException, InterruptedException {
+        DurableFiles.syncTree(root);
+        for (Path target : links().values()) {
+            if (Files.isDirectory(target)) {
+                DurableFiles.syncTree(target);
+            }
+        }
+    }
+
+    /// Reads the system identifier, the first field of the control file in every version. Returns
+    /// null if that file is missing.
+    public @Nullable SystemId systemId() throws IOException {
+        try (InputStream in = Files.newInputStream(file("global/pg_control"))) {
+            byte[] bytes = in.readNBytes(Long.BYTES);
+            String id =
+                    bytes.length < Long.BYTES
+                            ? ""
+                            : Long.toUnsignedString(
+                                    ByteBuffer.wrap(bytes)
+                                            .order(ByteOrder.nativeOrder())
+                                            .getLong());
+            return SystemId.isValid(id) ? new SystemId(id) : null;
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.tamada.pg.format;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the end of the last complete record in the WAL files, with the checks of PostgreSQL's
+/// `xlogreader.c`. The layout has not changed since PostgreSQL 9.5.
+public final class WalEnd {
+    private static final int PAGE_INFO = 2;
+    private static final int PAGE_ADDRESS = 8;
+    private static final int PAGE_REMAINING = 16;
+    private static final int SHORT_PAGE_HEADER = 24;
+    private static final int LONG_PAGE_HEADER = 40;
+    private static final int CONTINUES_RECORD = 0x1;
+    private static final int ABORTS_RECORD = 0x8;
+
+    private final Path directory;
+    private final Timeline timeline;
+    private final long segmentSize;
+    private final ByteBuffer page;
+    private long loaded = -1;
+
+    /// The next byte to read.
+    private long at;
+
+    public WalEnd(Path directory, Timeline timeline, long segmentSize, int pageSize) {
+        this.directory = directory;
+        this.timeline = timeline;
+        this.segmentSize = segmentSize;
+        page = ByteBuffer.allocate(pageSize).order(ByteOrder.nativeOrder());
+    }
+
+    /// @param known a position that the WAL is known to reach
+    /// @return null if no record is found in its segment, the one before or a later one
+    public @Nullable Lsn after(Lsn known) throws IOException {
+        long first = known.value() / segmentSize;
+        long last = first;
+        while (load((last + 1) * segmentSize)) {
+            last++;
+        }
+        for (long segment = last; segment >= Math.max(0, first - 1); segment--) {
+            Lsn end = scan(segment * segmentSize);
+            if (end != null) {
+                return end;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Lsn scan(long segment) throws IOException {
+        at = segment;
+        if (!load(at)
+                || (hasFlag(CONTINUES_RECORD)
+                        && !read(page.getInt(PAGE_REMAINING), true, _ -> {}))) {
+            return null;
+        }
+        Lsn end = null;
+        long previous = -1;
+        while (true) {
+            at = aligned(at);
+            long start = at % page.capacity() == 0 ? at + headerBytes(at) : at;
+            ByteBuffer header =
+                    ByteBuffer.allocate(RecordHeader.BYTES).order(ByteOrder.nativeOrder());
+            CRC32C sum = new CRC32C();
+            boolean valid =
+                    read(RecordHeader.BYTES, false, header::put)
+                            && follows(header.getLong(RecordHeader.PREVIOUS), previous, start)
+                            && header.getInt(0) >= RecordHeader.BYTES
+                            && read(header.getInt(0) - RecordHeader.BYTES, true, sum::update);
+            if (!valid
+                    && at > start
+                    && at % page.capacity() == 0
+                    && load(at)
+                    && hasFlag(ABORTS_RECORD)) {
+                // The primary crashed in the middle of this record, and wrote others instead of the
+                // rest.
+                continue;
+            }
+            sum.update(header.slice(0, RecordHeader.CHECKSUM));
+            if (!valid || (int) sum.getValue() != header.getInt(RecordHeader.CHECKSUM)) {
+                return end;
+            }
+            previous = start;
+            at =
+                    RecordHeader.of(header).isSwitch()
+                            ? Math.ceilDiv(at, segmentSize) * segmentSize
+                            : aligned(at);
+            end = Lsn.of(at);
+        }
+    }
+
+    /// The rest of a page in a recycled file holds valid records from at least one segment earlier.
+    private boolean follows(long link, long previous, long start) {
+        return previous >= 0 ? link == previous : link < start && link > start - segmentSize;
+    }
+
+    /// Reads the next bytes of a record, without the page headers.
+    ///
+    /// @param begun whether earlier bytes of that record exist
+    private boolean read(int length, boolean begun, Consumer<ByteBuffer> sink) throws IOException {
+        for (int left = length; left > 0; ) {
+            int offset = (int) (at % page.capacity());
+            if (!load(at - offset)) {
+                return false;
+            }
+            if (offset == 0) {
+                if (hasFlag(CONTINUES_RECORD) != (begun || left < length)) {
+                    return false;
+                }
+                offset = headerBytes(at);
+                at += offset;
+            }
+            int part = Math.min(left, page.capacity() - offset);
+            sink.accept(page.slice(offset, part));
+            at += part;
+            left -= part;
+        }
+        return true;
+    }
+
+    private int headerBytes(long address) {
+        return address % segmentSize == 0 ? LONG_PAGE_HEADER : SHORT_PAGE_HEADER;
+    }
+
+    private boolean hasFlag(int flag) {
+        return (page.getShort(PAGE_INFO) & flag) != 0;
+    }
+
+    private static long aligned(long position) {
+        return Math.ceilDiv(position, Long.BYTES) * Long.BYTES;
+    }
+
+    /// @return false if the page is not written yet
+    private boolean load(long address) throws IOException {
+        if (address != loaded) {
+            loaded = -1;
+            try (FileChannel file =
+                    FileChannel.open(
+                            directory.resolve(
+                                    WalSegment.name(timeline, Lsn.of(address), segmentSize)))) {
+                if (file.read(page.clear(), address % segmentSize) == page.capacity()
+                        && page.getLong(PAGE_ADDRESS) == address) {
+                    loaded = address;
+                }
+            } catch (NoSuchFileException _) {
+                return false;
+            }
+        }
+        return address == loaded;
+    }
+}

@@ -1,0 +1,105 @@
+package io.tamada.pg.hooks;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.Problem;
+import io.tamada.pg.hooks.Callbacks.Event;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The callbacks whose work is still undone. It does no I/O. Thread-safe.
+///
+/// `on_start`, `on_stop` and `on_role_change` each report the server's role, so the success of one
+/// makes up for any earlier callback except `on_reload`. `on_restart` and `on_reload` make up only
+/// for themselves: neither is expected to move an address.
+final class CallbackFailures {
+
+    /// What a callback is told.
+    record Notice(Event event, MemberRole role) {
+
+        private boolean hasSameState(@Nullable Notice other) {
+            return other != null
+                    && role == other.role
+                    && (event == Event.ON_STOP) == (other.event == Event.ON_STOP);
+        }
+    }
+
+    /// In the order in which they are run again.
+    private enum Subject {
+        ROLE,
+        RESTART,
+        RELOAD;
+
+        static Subject of(Event event) {
+            return switch (event) {
+                case ON_START, ON_STOP, ON_ROLE_CHANGE -> ROLE;
+                case ON_RESTART -> RESTART;
+                case ON_RELOAD -> RELOAD;
+            };
+        }
+    }
+
+    private record Failure(Notice notice, String what) {}
+
+    private final Map<Subject, Failure> failures = new EnumMap<>(Subject.class);
+
+    /// The present state of the server.
+    private @Nullable Notice latest;
+
+    /// Notes an event, whether or not a callback is set for it.
+    synchronized void happened(Notice notice) {
+        if (notice.event() != Event.ON_RELOAD) {
+            latest = notice;
+        }
+    }
+
+    /// @param what is published, so it must quote neither the command nor its output
+    synchronized void failed(Notice notice, String what) {
+        failures.put(Subject.of(notice.event()), new Failure(notice, what));
+    }
+
+    synchronized void succeeded(Notice notice) {
+        Subject subject = Subject.of(notice.event());
+        failures.remove(subject);
+        if (subject == Subject.ROLE) {
+            failures.remove(Subject.RESTART);
+        }
+    }
+
+    /// Returns the callback to run again after a reload, which runs `on_reload` anyway. Forgets
+    /// those that are no longer set, and those that would be told an outdated state: they could put
+    /// the primary's address on a standby.
+    synchronized @Nullable Notice toRepeat(Predicate<Event> isSet) {
+        failures.values().removeIf(each -> !isSet.test(each.notice().event()) || isOutdated(each));
+        return failures.values().stream()
+                .map(Failure::notice)
+                .filter(notice -> notice.event() != Event.ON_RELOAD)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private boolean isOutdated(Failure failure) {
+        return failure.notice().event() != Event.ON_RELOAD
+                && !failure.notice().hasSameState(latest);
+    }
+
+    /// @param reload the command that reloads this member
+    synchronized List<Problem> problems(Predicate<Event> isSet, String reload) {
+        return failures.values().stream()
+                .filter(each -> isSet.test(each.notice().event()))
+                .map(each ->
+                        AlarmCode.CALLBACK_FAILED.problem(
+                                each.notice().event().setting() + " " + each.what(),
+                                remedy(each) + reload))
+                .toList();
+    }
+
+    private String remedy(Failure failure) {
+        return isOutdated(failure)
+                ? "the server's state has changed since, so check by hand what it left undone, and clear this alarm with: "
+                : "find the cause in the agent's log, remove it, and run the callback again with: ";
+    }
+}

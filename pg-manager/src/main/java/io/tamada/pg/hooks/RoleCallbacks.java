@@ -1,0 +1,195 @@
+package io.tamada.pg.hooks;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.pg.hooks.Callbacks.Event;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which callback runs. It hears what the agent does to the server, and also compares what
+/// the scripts were told with what the server is, because not every change is the agent's.
+///
+/// It does no I/O of its own, so the simulator runs it too. Thread-safe.
+public final class RoleCallbacks {
+
+    /// The state of the server process.
+    public enum Server {
+        UP,
+        /// It was asked to stop, and may have exited.
+        LEAVING,
+        DOWN
+    }
+
+    private final BiConsumer<Event, MemberRole> scripts;
+
+    /// The role that the scripts were last told; null before the first.
+    private @Nullable MemberRole told;
+
+    /// Whether they were told that the server has stopped.
+    private boolean toldStop;
+
+    /// The event of a start that has outlasted its task.
+    private @Nullable Event deferred;
+
+    /// Counts tasks and callbacks. A probe that overlaps one may have seen an earlier state.
+    private long changes;
+
+    private boolean taskRuns;
+    private @Nullable LocalPostgres probed;
+
+    /// @param scripts starts a callback without waiting for it
+    public RoleCallbacks(BiConsumer<Event, MemberRole> scripts) {
+        this.scripts = scripts;
+    }
+
+    // ---- what the agent does
+
+    public synchronized void taskBegins() {
+        taskRuns = true;
+        deferred = null;
+        changed();
+    }
+
+    public synchronized void taskEnds() {
+        taskRuns = false;
+        changed();
+    }
+
+    /// Whether the scripts have heard of the server.
+    public synchronized boolean knowServer() {
+        return told != null;
+    }
+
+    /// A server that starts in another role gets `on_role_change` instead of `on_start`.
+    public synchronized void started(MemberRole role) {
+        tell(
+                told == null || told == MemberRole.UNINITIALIZED || isTold(role)
+                        ? Event.ON_START
+                        : Event.ON_ROLE_CHANGE,
+                role);
+    }
+
+    /// Begins a start or restart, which is announced when the server [is ready][#ready].
+    public synchronized void starting(boolean restart) {
+        deferred = restart ? Event.ON_RESTART : Event.ON_START;
+    }
+
+    /// @return whether this has completed a start
+    public synchronized boolean ready(MemberRole role) {
+        Event event = deferred;
+        deferred = null;
+        if (event == Event.ON_START) {
+            started(role);
+        } else if (event != null) {
+            tell(event, role);
+        }
+        return event != null;
+    }
+
+    public synchronized void assumed(MemberRole role) {
+        if (told == null || !isTold(role)) {
+            started(role);
+        }
+    }
+
+    /// A reload that is part of a role change is not announced.
+    public synchronized void reloaded(MemberRole role) {
+        if (isTold(role)) {
+            scripts.accept(Event.ON_RELOAD, role);
+        }
+    }
+
+    /// Runs `on_stop`, unless that was done ahead of the stop.
+    public synchronized void stopped(MemberRole role) {
+        if (!toldStop) {
+            toldStop = true;
+            changed();
+            scripts.accept(Event.ON_STOP, role);
+        }
+    }
+
+    /// A standby leader that the engine has stopped has lost its role.
+    public synchronized void steppedDown() {
+        if (told == MemberRole.STANDBY_LEADER && toldStop) {
+            told = MemberRole.DEMOTED;
+        }
+    }
+
+    /// The next start is that of a new server, not a role change.
+    public synchronized void dataRemoved() {
+        if (told != null && !believeLeader()) {
+            told = MemberRole.UNINITIALIZED;
+        }
+    }
+
+    // ---- what the server is
+
+    /// Returns the receiver for the result of a probe that begins now.
+    public synchronized Consumer<LocalPostgres> probeBegins() {
+        long before = changes;
+        return seen -> {
+            synchronized (this) {
+                probed = changes == before && !taskRuns ? seen : null;
+            }
+        };
+    }
+
+    /// Corrects what the scripts believe; see [io.tamada.ha.port.PostgresControl#announceRole].
+    ///
+    /// @param assumed the role that the agent has given the server
+    public synchronized void announce(boolean leads, Server server, MemberRole assumed) {
+        MemberRole before = told;
+        if (before == null) {
+            return;
+        }
+        if (!leads && believeLeader()) {
+            lost(before, server);
+            return;
+        }
+        MemberRole real =
+                switch (probed) {
+                    case LocalPostgres.Primary _ when leads -> MemberRole.PRIMARY;
+                    // The engine is about to make a standby with the lease a primary or a standby
+                    // leader.
+                    case LocalPostgres.Standby _ when !leads -> MemberRole.REPLICA;
+                    case LocalPostgres.Standby _ when assumed == MemberRole.STANDBY_LEADER ->
+                            assumed;
+                    case null, default -> null;
+                };
+        if (real != null && server == Server.UP && (toldStop || !isTold(real))) {
+            started(real);
+        }
+    }
+
+    /// A primary that runs is being stopped, or is about to be fenced.
+    private void lost(MemberRole role, Server server) {
+        if (server == Server.LEAVING || (role.isPrimary() && server == Server.UP)) {
+            stopped(role);
+        } else {
+            tell(
+                    Event.ON_ROLE_CHANGE,
+                    server == Server.UP ? MemberRole.REPLICA : MemberRole.DEMOTED);
+        }
+    }
+
+    private boolean believeLeader() {
+        return !toldStop && (isTold(MemberRole.PRIMARY) || told == MemberRole.STANDBY_LEADER);
+    }
+
+    private boolean isTold(MemberRole role) {
+        return told == role || (told != null && told.isPrimary() && role.isPrimary());
+    }
+
+    private void tell(Event event, MemberRole role) {
+        told = role;
+        toldStop = false;
+        changed();
+        scripts.accept(event, role);
+    }
+
+    private void changed() {
+        changes++;
+        probed = null;
+    }
+}

@@ -1,0 +1,5 @@
+/// The user's callback commands.
+@NullMarked
+package io.tamada.pg.hooks;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,127 @@
+package io.tamada.pg.login;
+
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.hba.PeerRule;
+import io.tamada.pg.os.Signal;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.Sql;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+
+/// Logs in to a restored cluster that does not have the configured passwords yet.
+///
+/// A [PeerRule] for the superuser stays at the top of `pg_hba.conf` only until one connection is
+/// open.
+public final class TemporaryLogin {
+
+    private static final String MARK = " # temporary login of the agent\n";
+    private static final Duration RELOAD_WAIT = Duration.ofSeconds(5);
+    private static final Duration POLL = Duration.ofMillis(20);
+    private static final ReentrantLock FILE = new ReentrantLock();
+
+    private TemporaryLogin() {}
+
+    /// Opens a connection, without the temporary rule if the server allows that.
+    public static Connection open(PostgresInstance instance, Sql.Target target)
+            throws SQLException {
+        try {
+            return Sql.open(target);
+        } catch (SQLException e) {
+            if (!Sql.isLoginRefused(e) || instance.settings.bootstrap.custom() == null) {
+                throw e;
+            }
+            FILE.lock();
+            try {
+                return openAsPeer(instance, target);
+            } catch (IOException failure) {
+                throw new SQLException(
+                        Sql.problem(e)
+                                + "; could not edit pg_hba.conf to set the passwords: "
+                                + failure,
+                        e.getSQLState(),
+                        failure);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw e;
+            } finally {
+                FILE.unlock();
+            }
+        }
+    }
+
+    private static Connection openAsPeer(PostgresInstance instance, Sql.Target refused)
+            throws IOException, SQLException, InterruptedException {
+        Sql.Target target = refused.at(instance.localAddress(true));
+        if (!target.address().host().startsWith("/")) {
+            throw new IOException("that needs a Unix-domain socket; set unix_socket_directories");
+        }
+        PeerRule rule = new PeerRule(target.role().usernameOrSystemUser());
+        try {
+            for (String line : rule.mapping()) {
+                prepend(instance.files.identInUse(), line);
+            }
+            prepend(instance.files.hbaInUse(), rule.entry());
+            instance.postmaster.signal(Signal.HUP);
+            long end = System.nanoTime() + RELOAD_WAIT.toNanos();
+            while (true) {
+                Thread.sleep(POLL);
+                try {
+                    return Sql.open(target);
+                } catch (SQLException e) {
+                    if (!Sql.isLoginRefused(e) || System.nanoTime() - end >= 0) {
+                        throw e;
+                    }
+                }
+            }
+        } finally {
+            // An interrupt would close the file before it is written.
+            boolean interrupted = Thread.interrupted();
+            remove(instance);
+            instance.postmaster.signal(Signal.HUP);
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private static void prepend(Path file, String line) throws IOException {
+        byte[] marked = (line + MARK).getBytes(StandardCharsets.UTF_8);
+        write(file, new String(marked, StandardCharsets.ISO_8859_1) + read(file));
+    }
+
+    /// Removes the temporary rule, including one left by a killed agent.
+    public static void remove(PostgresInstance instance) throws IOException {
+        remove(instance.files.hbaInUse());
+        remove(instance.files.identInUse());
+    }
+
+    private static void remove(Path file) throws IOException {
+        String text = Files.isReadable(file) ? read(file) : "";
+        if (text.contains(MARK)) {
+            write(
+                    file,
+                    text.lines()
+                            .filter(line -> !line.endsWith(MARK.stripTrailing()))
+                            .collect(Collectors.joining("\n", "", "\n")));
+        }
+    }
+
+    /// This encoding preserves every byte.
+    private static String read(Path file) throws IOException {
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        DurableFiles.write(
+                file.toRealPath(),
+                text.getBytes(StandardCharsets.ISO_8859_1),
+                Files.getPosixFilePermissions(file));
+    }
+}

@@ -1,0 +1,117 @@
+package io.tamada.pg.login;
+
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.os.ScratchDirectory;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ConnInfo;
+import io.tamada.pg.sql.Pgpass;
+import io.tamada.pg.sql.ServerAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/// The login of a PostgreSQL tool, without secrets on its command line. Uses a temporary password
+/// file.
+public final class ToolLogin implements AutoCloseable {
+
+    /// Not the member's name: a base backup with that name would count as the synchronous standby
+    /// and acknowledge commits for data that cannot be promoted yet.
+    private static final String PROGRAM = "tamada";
+
+    private static final Set<String> FILES =
+            Set.of("sslcert", "sslkey", "sslrootcert", "sslcrl", "sslcrldir");
+
+    private final Path directory;
+    private final String conninfo;
+    private final Map<String, String> environment = new LinkedHashMap<>();
+
+    private ToolLogin(Path directory, String conninfo) {
+        this.directory = directory;
+        this.conninfo = conninfo;
+    }
+
+    /// Returns the login of one of PostgreSQL's programs.
+    public static ToolLogin to(
+            PostgresInstance instance, ServerAddress address, Credentials role, String database)
+            throws IOException, InterruptedException {
+        ToolLogin login =
+                of(instance, address, role, ConnInfo.to(address, role, database).withKeepalives());
+        login.environment.put("PGOPTIONS", instance.toolOptions(role));
+        return login;
+    }
+
+    /// Returns the login of a user's script, which gets the connection string that Patroni would
+    /// pass.
+    public static ToolLogin forScript(
+            PostgresInstance instance, ServerAddress address, Credentials role, String database)
+            throws IOException, InterruptedException {
+        return of(instance, address, role, ConnInfo.to(address, role, database));
+    }
+
+    private static ToolLogin of(
+            PostgresInstance instance, ServerAddress address, Credentials role, ConnInfo given)
+            throws IOException, InterruptedException {
+        Path directory = ScratchDirectory.create("tamada-");
+        ConnInfo info = given.put("application_name", PROGRAM).without("sslpassword");
+        // The tool may run in another working directory.
+        role.tls()
+                .forEach((key, value) -> {
+                    if (FILES.contains(key) && !value.isEmpty() && Files.exists(Path.of(value))) {
+                        info.put(key, Path.of(value).toAbsolutePath().toString());
+                    }
+                });
+        String text = info.text(instance.version());
+        if (role.sslPassword() != null) {
+            // A service file is the only way to keep sslpassword off the command line.
+            DurableFiles.write(
+                    directory.resolve("service"),
+                    "[tamada]\nsslpassword=" + role.sslPassword().reveal() + "\n",
+                    DurableFiles.OWNER_ONLY);
+            text = text + " service=tamada";
+        }
+        ToolLogin login = new ToolLogin(directory, text);
+        // Each variable hides the user's own file, so it is set only if there is a secret to pass.
+        if (role.sslPassword() != null) {
+            login.environment.put("PGSERVICEFILE", directory.resolve("service").toString());
+        }
+        DurableFiles.write(login.passfile(), Pgpass.lines(address, role), DurableFiles.OWNER_ONLY);
+        if (role.password() != null) {
+            login.environment.put("PGPASSFILE", login.passfile().toString());
+        }
+        if (instance.settings.krbsrvname != null) {
+            login.environment.put("PGKRBSRVNAME", instance.settings.krbsrvname);
+        }
+        return login;
+    }
+
+    private Path passfile() {
+        return directory.resolve("pgpass");
+    }
+
+    /// Returns the directory of the password file, which exists until this object is closed.
+    public Path directory() {
+        return directory;
+    }
+
+    /// The connection string; without secrets.
+    public String conninfo() {
+        return conninfo;
+    }
+
+    public Map<String, String> environment() {
+        return environment;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Path file : DataDirectory.entries(directory)) {
+            Files.deleteIfExists(file);
+        }
+        Files.deleteIfExists(directory);
+    }
+}

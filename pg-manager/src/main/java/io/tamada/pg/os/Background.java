@@ -1,0 +1,52 @@
+package io.tamada.pg.os;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PlatformThreads;
+import io.tamada.ha.time.TimeSource;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/// Owns the [Job]s that watch and maintain the server beside the HA loop. A check that keeps
+/// failing would otherwise look like one that finds nothing, so it raises an alarm.
+public final class Background implements AutoCloseable {
+    public static final AlarmCode CHECK_FAILED = AlarmCode.warning("check_failed");
+
+    private final TimeSource time;
+    private final List<Job> jobs = new CopyOnWriteArrayList<>();
+
+    public Background(TimeSource time) {
+        this.time = time;
+    }
+
+    public TimeSource time() {
+        return time;
+    }
+
+    /// @param name names its thread, and the job in an alarm
+    public Job job(String name) {
+        Job job = new Job(name, PlatformThreads.factory(name), time);
+        jobs.add(job);
+        return job;
+    }
+
+    /// Called in every HA cycle, so it also retries the jobs that got no thread.
+    public List<Problem> problems() {
+        jobs.forEach(Job::startPending);
+        return jobs.stream()
+                .flatMap(job -> Stream.ofNullable(job.failure()))
+                .map(failure ->
+                        CHECK_FAILED.problem(
+                                failure,
+                                "see the agent log; until then the absence of its alarms means nothing"))
+                .toList();
+    }
+
+    /// Lets no job start again. Work in progress continues, unless its owner
+    /// [interrupts][Job#interrupt] it.
+    @Override
+    public void close() {
+        jobs.forEach(Job::close);
+    }
+}

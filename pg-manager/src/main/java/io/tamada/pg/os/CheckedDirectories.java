@@ -1,0 +1,106 @@
+package io.tamada.pg.os;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The directories that were found fit to be written to or emptied. That finding does not hold for
+/// a volume that is mounted on their paths later.
+public final class CheckedDirectories {
+
+    /// @param above the mount of the directory that holds the target
+    /// @param target the path without its symbolic links
+    /// @param pinned whether any other directory is a change. Otherwise a script may create it
+    ///   again.
+    private record Seen(
+            @Nullable FileId id,
+            Mounts.Mount mount,
+            Mounts.Mount above,
+            Path target,
+            boolean pinned) {}
+
+    private final Map<Path, Seen> seen = new HashMap<>();
+    private @Nullable String change;
+
+    /// Call this before the content of the directories is examined.
+    public synchronized void add(Collection<Path> directories) {
+        directories.forEach(
+                directory -> seen.computeIfAbsent(directory, _ -> look(directory, false)));
+    }
+
+    /// The same for an existing directory that nobody may replace, until [#unpin].
+    public synchronized void pin(Path directory) throws IOException {
+        Seen now = look(directory, true);
+        verify();
+        seen.put(directory, now);
+    }
+
+    public synchronized void unpin(Path directory) throws IOException {
+        verify();
+        seen.computeIfPresent(
+                directory,
+                (_, last) -> new Seen(last.id(), last.mount(), last.above(), last.target(), false));
+    }
+
+    /// Declares that a path leads elsewhere.
+    public synchronized void disown(Path directory) {
+        change =
+                directory
+                        + " is no longer the directory that was checked, as after a late mount; it is left as it is";
+    }
+
+    /// Accepts what the paths lead to now.
+    public synchronized void renew() {
+        seen.replaceAll((directory, _) -> look(directory, false));
+    }
+
+    private static Seen look(Path directory, boolean pinned) {
+        Path target = Mounts.target(directory);
+        return new Seen(
+                FileId.of(Mounts.nearestExisting(directory)),
+                Mounts.of(directory),
+                Mounts.of(parent(target)),
+                target,
+                pinned);
+    }
+
+    private static Path parent(Path path) {
+        return Objects.requireNonNullElse(path.getParent(), path);
+    }
+
+    /// Whether a path has ever been seen to lead elsewhere.
+    public synchronized boolean hasChanged() {
+        for (Map.Entry<Path, Seen> entry : seen.entrySet()) {
+            Path directory = entry.getKey();
+            Seen before = entry.getValue();
+            if (change != null
+                    || Objects.equals(before.id(), FileId.of(Mounts.nearestExisting(directory)))) {
+                continue;
+            }
+            Seen now = look(directory, false);
+            boolean known = !now.mount().equals(Mounts.Mount.UNKNOWN);
+            // A script may point a link to another volume. A late mount can also bring a link.
+            boolean linked =
+                    !now.target().equals(before.target())
+                            && Mounts.of(parent(before.target())).equals(before.above());
+            boolean mounted = known && !linked && !now.mount().equals(before.mount());
+            if (before.pinned() || mounted) {
+                disown(directory);
+            } else if (known) {
+                entry.setValue(now);
+            }
+        }
+        return change != null;
+    }
+
+    /// @throws IOException if anything [has changed][#hasChanged]
+    public synchronized void verify() throws IOException {
+        if (hasChanged()) {
+            throw new IOException(change);
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.tamada.pg.replication;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.port.SlotPlan;
+import io.tamada.ha.port.SlotRecord;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.DataDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the [SlotRecord] in the data directory, so that it survives a restart of the agent and the
+/// loss of the DCS. Each line has a kind and the name of a slot.
+///
+/// A record that cannot be written still applies, because dropping a slot may be what frees the
+/// disk.
+public final class SlotRecordFile {
+
+    private static final System.Logger LOG = System.getLogger(SlotRecordFile.class.getName());
+
+    private static final String FILE = "tamada.slots";
+    private static final String MANAGED = "managed ";
+    private static final String OF_PRIMARY = "primary ";
+    private static final String EXISTED = "existed ";
+
+    private volatile SlotRecord record = SlotRecord.EMPTY;
+    private volatile Set<String> probed = Set.of();
+    private volatile @Nullable ClusterSettings settings;
+    private SlotRecord stored = SlotRecord.EMPTY;
+    private boolean failing;
+
+    /// Whether the data was a stopped primary's since the last probe of a running server. Its slots
+    /// may not be on record, because they are new or another agent has stopped it.
+    private boolean stoppedAsPrimary;
+
+    /// The start of the server for which the file was read. A clone or a rewind replaces the file.
+    private @Nullable Instant readFor;
+
+    public SlotRecord current() {
+        return record;
+    }
+
+    /// Returns the slots of the last probe, which are all that a plan has decided about.
+    public Set<String> probed() {
+        return probed;
+    }
+
+    /// Nothing is forgotten before the first call, because the configuration is not known.
+    public void configured(ClusterSettings cluster) {
+        settings = cluster;
+    }
+
+    /// Called after each probe.
+    ///
+    /// @param restored the permanent slots of a cluster that is being restored. Its backup may be
+    ///   older than a slot, or than this file
+    public synchronized void update(DataDirectory data, LocalPostgres seen, Set<String> restored) {
+        LocalPostgres.Server server = seen.running();
+        if (server == null) {
+            stoppedAsPrimary |= seen instanceof LocalPostgres.Stopped && !data.hasRecoverySignal();
+            return;
+        }
+
+        probed = Set.copyOf(server.slots().keySet());
+        if (!server.postmasterStart().equals(readFor)) {
+            try {
+                stored = read(data);
+                record = stored;
+                readFor = server.postmasterStart();
+            } catch (IOException e) {
+                failed(data, e);
+            }
+        }
+        record =
+                new SlotRecord(
+                        record.managed(),
+                        stoppedAsPrimary ? union(record.ofPrimary(), probed) : record.ofPrimary(),
+                        union(record.existed(), restored));
+        stoppedAsPrimary = false;
+        ClusterSettings cluster = settings;
+        if (cluster != null) {
+            store(data, record.seen(seen, cluster));
+        }
+    }
+
+    private static Set<String> union(Set<String> some, Set<String> more) {
+        return Stream.concat(some.stream(), more.stream()).collect(Collectors.toSet());
+    }
+
+    /// Called before the plan is carried out. The next probe writes the file, without the slots
+    /// that could not be created.
+    public synchronized void planned(SlotPlan plan) {
+        record = record.planned(plan);
+    }
+
+    private static SlotRecord read(DataDirectory data) throws IOException {
+        try {
+            List<String> lines = Files.readAllLines(data.file(FILE), StandardCharsets.ISO_8859_1);
+            return new SlotRecord(
+                    names(lines, MANAGED), names(lines, OF_PRIMARY), names(lines, EXISTED));
+        } catch (NoSuchFileException _) {
+            return SlotRecord.EMPTY;
+        }
+    }
+
+    private static Set<String> names(List<String> lines, String kind) {
+        return lines.stream()
+                .filter(line -> line.startsWith(kind))
+                .map(line -> line.substring(kind.length()))
+                .collect(Collectors.toSet());
+    }
+
+    private void store(DataDirectory data, SlotRecord next) {
+        record = next;
+        if (readFor == null || next.equals(stored)) {
+            return;
+        }
+        try {
+            DurableFiles.write(
+                    data.file(FILE),
+                    lines(MANAGED, next.managed())
+                            + lines(OF_PRIMARY, next.ofPrimary())
+                            + lines(EXISTED, next.existed()),
+                    DurableFiles.permissionsIn(data.root()));
+            stored = next;
+            failing = false;
+        } catch (IOException e) {
+            failed(data, e);
+        }
+    }
+
+    private static String lines(String kind, Set<String> names) {
+        return names.stream()
+                .sorted()
+                .map(name -> kind + name + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private void failed(DataDirectory data, IOException e) {
+        if (!failing) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not use {0}: {1}",
+                    data.file(FILE),
+                    e.toString());
+        }
+        failing = true;
+    }
+}

@@ -1,0 +1,171 @@
+package io.tamada.pg.replication;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.ReplicationMode;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.config.ConfigWriter;
+import io.tamada.pg.config.ConfigWriter.Plan;
+import io.tamada.pg.config.Configuration;
+import io.tamada.pg.config.SyncSetting;
+import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.os.Job;
+import io.tamada.pg.server.Checkpointer;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.settings.Parameters;
+import io.tamada.pg.sql.Sql;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/// Puts the `synchronous_standby_names` that the policy orders in force on the running server.
+public final class SynchronousNames {
+
+    private static final Duration UNSEEN_RELOAD = Duration.ofMillis(200);
+    private static final OrderResult AFTER_CHECKPOINT =
+            new OrderResult.Failed(
+                    "synchronous_standby_names takes effect after the current checkpoint");
+
+    private final TimeSource time;
+    private final ConfigWriter writer;
+    private final ServerRuntimeState memory;
+    private final RoleCallbacks callbacks;
+    private final Job waitingCommits;
+
+    /// Whether the last probe found a primary without synchronous standbys.
+    private boolean hadNone;
+
+    public SynchronousNames(
+            Background background,
+            Configuration configuration,
+            ServerRuntimeState memory,
+            RoleCallbacks callbacks) {
+        time = background.time();
+        waitingCommits = background.job("waiting-commits");
+        writer = configuration.writer;
+        this.memory = memory;
+        this.callbacks = callbacks;
+    }
+
+    /// Called after each probe. Returns immediately.
+    public void update(PostgresInstance instance, LocalPostgres seen) {
+        if (seen.running() == null) {
+            return;
+        }
+        boolean none =
+                seen instanceof LocalPostgres.Primary && memory.checkpointer.sessionHasNone();
+        if (none && !hadNone && instance.data.version().atLeast(100_000)) {
+            waitingCommits.request(() -> WaitingCommits.releaseWithoutCheckpointer(instance));
+        }
+        hadNone = none;
+    }
+
+    public OrderResult set(PostgresInstance instance, String ordered, Deadline by)
+            throws InterruptedException {
+        // Lock before storing the names, or another writer of the files would apply them.
+        writer.lock.lockInterruptibly();
+        String before = memory.ordered.now().synchronousNames();
+        try {
+            boolean usersOwn =
+                    memory.ordered.cluster().replication() instanceof ReplicationMode.Asynchronous;
+            memory.ordered.useSynchronousNames(usersOwn ? null : ordered);
+            // Clients wait for this before a promotion, and usually there is nothing to write.
+            boolean unchanged = usersOwn && before == null && instance.data.hasRecoverySignal();
+            if (!Configuration.isReady(instance)) {
+                return memory.closed.examine(instance, time.nanos()) == null
+                        ? OrderResult.DONE
+                        : putInForceUnseen(instance, by);
+            }
+            return unchanged && ordered.equals(synchronousNames(instance))
+                    ? OrderResult.DONE
+                    : putInForce(instance, ordered, by);
+        } catch (IOException e) {
+            memory.ordered.useSynchronousNames(before);
+            return new OrderResult.Failed("could not write the configuration: " + e);
+        } catch (SQLException e) {
+            return new OrderResult.Failed(
+                    "could not set synchronous_standby_names: " + Sql.problem(e));
+        } finally {
+            writer.lock.unlock();
+        }
+    }
+
+    private OrderResult putInForce(PostgresInstance instance, String ordered, Deadline by)
+            throws IOException, SQLException, InterruptedException {
+        boolean standby = instance.data.hasRecoverySignal();
+        MemberRole role = writer.role(standby);
+        Plan plan = writer.plan(instance, role, standby);
+        writer.writeAll(instance, plan, standby ? writer.presentRecovery(instance) : null);
+        writer.removeSyncOverride(instance);
+        String names =
+                plan.parameters()
+                        .values()
+                        .getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ordered);
+        boolean differs = !names.equals(synchronousNames(instance));
+        // The standby is about to be promoted, and even its first commit must be synchronous.
+        boolean promotes =
+                standby
+                        && memory.ordered.cluster().replication().isSynchronous()
+                        && !ordered.isEmpty();
+        Deadline applied =
+                by.within(
+                        promotes || (differs && !standby)
+                                ? ConfigWriter.RELOAD_WAIT
+                                : Duration.ZERO);
+        if (differs) {
+            writer.reload(instance, by);
+            callbacks.reloaded(role);
+            if (!standby && !names.isEmpty()) {
+                WaitingCommits.release(instance.sql, waitingCommits);
+            }
+            if (!names.equals(synchronousNames(instance))) {
+                return new OrderResult.Failed(
+                        "synchronous_standby_names is overridden by "
+                                + SyncSetting.source(instance));
+            }
+        }
+        return commitsWait(instance, names, applied) || (standby && !promotes)
+                ? OrderResult.DONE
+                : AFTER_CHECKPOINT;
+    }
+
+    /// For a standby that refuses connections, and is about to be promoted. Nothing shows when it
+    /// has read the files.
+    private OrderResult putInForceUnseen(PostgresInstance instance, Deadline by)
+            throws IOException, SQLException, InterruptedException {
+        Plan plan = writer.plan(instance, writer.role(true), true);
+        writer.writeAll(instance, plan, writer.presentRecovery(instance));
+        if (memory.files.areUnread()) {
+            writer.signalReload(instance);
+            Thread.sleep(UNSEEN_RELOAD);
+        }
+        String names =
+                plan.parameters().values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, "");
+        return commitsWait(instance, names, by.within(ConfigWriter.RELOAD_WAIT))
+                ? OrderResult.DONE
+                : AFTER_CHECKPOINT;
+    }
+
+    private String synchronousNames(PostgresInstance instance) throws SQLException {
+        String names = SyncSetting.inForce(instance);
+        memory.checkpointer.sessionHas(names);
+        return names;
+    }
+
+    /// Waits, up to the deadline, until commits wait for the requested standbys.
+    private boolean commitsWait(PostgresInstance instance, String names, Deadline by)
+            throws SQLException, InterruptedException {
+        Checkpointer checkpointer = memory.checkpointer;
+        while (checkpointer.mayIgnore(names) && !checkpointer.hasCaughtUp(instance)) {
+            if (by.hasPassed()) {
+                return false;
+            }
+            Thread.sleep(ConfigWriter.POLL);
+        }
+        return true;
+    }
+}

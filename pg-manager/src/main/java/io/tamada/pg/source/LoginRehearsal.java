@@ -1,0 +1,180 @@
+package io.tamada.pg.source;
+
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
+import io.tamada.pg.login.LibpqSession;
+import io.tamada.pg.login.RemoteLogin;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.Pgpass;
+import io.tamada.pg.sql.RemoteSession;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the logins of one configuration, for the rehearsals and the doctor.
+public final class LoginRehearsal {
+    /// Calls each function that `pg_rewind` needs.
+    private static final String AS_REWIND =
+            """
+            SELECT floor(extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint,
+                   pg_read_binary_file('PG_VERSION'), pg_read_binary_file('PG_VERSION', 0, 1, true),
+                   pg_stat_file('PG_VERSION', true), (SELECT count(*) FROM pg_ls_dir('pg_tblspc', true, false))\
+            """;
+
+    /// A member may publish the time in milliseconds, and older servers compute it as a float.
+    private static final long START_TOLERANCE_MILLIS = 2;
+
+    /// The SQLSTATE for a login that the client has no means to make.
+    private static final String NO_LOGIN = "08004";
+
+    private final PostgresInstance instance;
+
+    /// @param postgresql the effective `postgresql` section
+    public LoginRehearsal(String scope, MemberName name, ConfigDocument postgresql) {
+        this(
+                PostgresInstance.detached(
+                        ServerSettings.of(scope, name, postgresql, ConfigDocument.EMPTY)));
+    }
+
+    public LoginRehearsal(PostgresInstance instance) {
+        this.instance = instance;
+    }
+
+    /// Whether a promotion changes the access rules, so that a login to a standby proves nothing.
+    public boolean rulesDependOnRole() {
+        return !instance.settings.hba.byRole().isEmpty()
+                || !instance.settings.ident.byRole().isEmpty();
+    }
+
+    /// Connects as the agent does to its own server.
+    public Connection superuser(String host, int port) throws SQLException {
+        return Sql.open(superuserAt(host, port));
+    }
+
+    /// Whether `psql` can make the login of [#superuser].
+    public boolean libpqAdmitsSuperuser(String host, int port) {
+        try (RemoteSession _ = LibpqSession.open(instance, superuserAt(host, port))) {
+            return true;
+        } catch (SQLException _) {
+            return false;
+        }
+    }
+
+    private Sql.Target superuserAt(String host, int port) {
+        return instance.target(
+                        new ServerAddress(host, Integer.toString(port)),
+                        instance.settings.superuser,
+                        instance.settings.database)
+                .withTimeout(Duration.ofSeconds(15));
+    }
+
+    /// Logs in as a standby does.
+    public void replicate(String host, int port) throws SQLException {
+        replicate(new ServerAddress(host, Integer.toString(port)));
+    }
+
+    public void replicate(ServerAddress address) throws SQLException {
+        var _ =
+                attempt(
+                        SourceCheck.replication(instance, address)
+                                .withTimeout(Duration.ofSeconds(15)),
+                        session -> session.one("IDENTIFY_SYSTEM"));
+    }
+
+    /// The same, with a check of who has responded.
+    ///
+    /// @return how the server differs; null if it may be the expected one
+    public @Nullable String replicate(ExpectedServer server) throws SQLException {
+        if (instance.settings.replication.password() != null
+                && !Pgpass.isWritable(instance.settings.pgpass)) {
+            throw new SQLException(
+                    "postgresql.pgpass: cannot write " + instance.settings.pgpass, NO_LOGIN);
+        }
+        return attempt(SourceCheck.replication(instance, address(server)), server::differenceFrom);
+    }
+
+    /// Logs in as `pg_rewind` does.
+    ///
+    /// @return how the server differs; null if it may be the expected one
+    public @Nullable String rewind(ExpectedServer server) throws SQLException {
+        String missing = instance.binaries.missing("pg_rewind");
+        if (missing != null) {
+            throw new SQLException(missing, NO_LOGIN);
+        }
+        String millis =
+                attempt(
+                        SourceCheck.target(instance, address(server)),
+                        session -> session.one(AS_REWIND));
+        Instant started = server.started();
+        return millis != null
+                        && started != null
+                        && Math.abs(Long.parseLong(millis) - started.toEpochMilli())
+                                > START_TOLERANCE_MILLIS
+                ? "was started at another time"
+                : null;
+    }
+
+    private static ServerAddress address(ExpectedServer server) throws SQLException {
+        ServerAddress address = ServerAddress.ofUrl(server.connUrl());
+        if (address == null) {
+            throw new SQLException("the address is invalid", "08001");
+        }
+        return address;
+    }
+
+    private interface Query {
+        @Nullable String run(RemoteSession session) throws SQLException;
+    }
+
+    /// The agent may use the driver, but PostgreSQL's programs use libpq, which is stricter about
+    /// key files, revocation lists and variables.
+    private @Nullable String attempt(Sql.Target target, Query query) throws SQLException {
+        String result;
+        try (RemoteSession session = RemoteLogin.open(instance, target)) {
+            result = query.run(session);
+            if (session instanceof LibpqSession || instance.binaries.missing("psql") != null) {
+                return result;
+            }
+        }
+        LibpqSession.open(instance, target).close();
+        return result;
+    }
+
+    /// Whether the login or its query was refused, so that repeating it could lock the account.
+    public static boolean isRefusal(SQLException e) {
+        return Sql.isLoginRefused(e)
+                || e.getCause() instanceof SSLHandshakeException
+                || Set.of("42501", "3D000").contains(String.valueOf(e.getSQLState()));
+    }
+
+    /// Returns how long to wait after a failed login, because repeated failures lock an account
+    /// under LDAP or fail2ban. Other causes, such as a server without TLS, are retried sooner.
+    ///
+    /// @param last the previous delay; zero after the first failure
+    public static Duration delayAfter(SQLException e, Duration last) {
+        boolean rejected = String.valueOf(e.getSQLState()).startsWith("28");
+        return Duration.ofSeconds(
+                Math.clamp(last.toSeconds() * (rejected ? 4 : 2), rejected ? 30 : 5, 600));
+    }
+
+    /// Whether the server cannot be reached.
+    public static boolean isUnreachable(SQLException e) {
+        return Sql.isTimeout(e) || String.valueOf(e.getSQLState()).startsWith("08");
+    }
+
+    public static boolean isTimeout(SQLException e) {
+        return Sql.isTimeout(e);
+    }
+
+    /// Returns the error as one line.
+    public static String text(SQLException e) {
+        return Sql.problem(e);
+    }
+}

@@ -1,0 +1,186 @@
+package io.tamada.pg.source;
+
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.pg.format.SourceHistory;
+import io.tamada.pg.login.LibpqSession;
+import io.tamada.pg.login.RemoteLogin;
+import io.tamada.pg.server.Checkpoint;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.sql.DriverSession;
+import io.tamada.pg.sql.RemoteSession;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Checks that a source server is a primary. Only a primary may be used for a timeline comparison
+/// or a rewind.
+///
+/// A comparison uses only the replication connection, which every standby has. The rewind role logs
+/// in only for `pg_rewind` and to copy logical slots.
+public final class SourceCheck {
+
+    private static final String ON_ONE_TIMELINE =
+            "SELECT timeline_id = ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int"
+                    + " FROM pg_control_checkpoint()";
+
+    private SourceCheck() {}
+
+    public static Sql.Target replication(PostgresInstance instance, ServerAddress address) {
+        // The server ignores the name. The WAL receiver looks it up in a password file.
+        return instance.target(address, instance.settings.replication, "replication")
+                .replicating(Sql.Replication.PHYSICAL);
+    }
+
+    /// Returns the connection target for the rewind role.
+    public static Sql.Target target(PostgresInstance instance, ServerAddress address) {
+        return instance.target(address, instance.rewindRole(), instance.settings.database)
+                .writable();
+    }
+
+    /// Checks that the member from which a task copies is still at its address.
+    ///
+    /// @return null unless a server of another cluster has answered
+    public static @Nullable String stranger(
+            PostgresInstance instance, PostgresTask task, @Nullable SystemId cluster) {
+        Upstream source =
+                switch (task) {
+                    case PostgresTask.Clone(Upstream from, _) -> from;
+                    case PostgresTask.Reinitialize(Upstream from, _) -> from;
+                    case PostgresTask.Rewind(Upstream from) -> from;
+                    case PostgresTask.CopyLogicalSlots(Upstream from, _) -> from;
+                    default -> Upstream.none();
+                };
+        ServerAddress address =
+                source instanceof Upstream.Member
+                        ? RecoverySettings.address(source, instance.settings)
+                        : null;
+        if (cluster == null || address == null) {
+            return null;
+        }
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, replication(instance, address))) {
+            String found = SourceHistory.Identity.of(connection).systemId();
+            return found.equals(cluster.value())
+                    ? null
+                    : "the server at %s belongs to another cluster: its system identifier is %s, not %s"
+                            .formatted(address.urlForm(), found, cluster);
+        } catch (SQLException e) {
+            // The task reports this itself, if it needs the source.
+            return null;
+        }
+    }
+
+    /// Selects the primary among several hosts, because a standby may not know the newest timeline.
+    /// Returns all hosts if none is a primary.
+    public static ServerAddress primaryOf(PostgresInstance instance, ServerAddress address) {
+        List<ServerAddress> each = address.each();
+        if (each.size() > 1) {
+            for (ServerAddress one : each) {
+                try {
+                    if (refusal(instance, one) == null) {
+                        return one;
+                    }
+                } catch (SQLException e) {
+                    // Unreachable: try the next host.
+                }
+            }
+        }
+        return address;
+    }
+
+    /// Returns null if the server is a primary, otherwise why it cannot be used.
+    public static @Nullable String refusal(PostgresInstance instance, ServerAddress address)
+            throws SQLException {
+        try (RemoteSession connection =
+                RemoteLogin.open(instance, replication(instance, address))) {
+            return refusal(instance, address, connection);
+        }
+    }
+
+    public static @Nullable String refusal(
+            PostgresInstance instance, ServerAddress address, RemoteSession replication)
+            throws SQLException {
+        return isInRecovery(instance, address, replication)
+                ? "the source " + address.urlForm() + " is in recovery"
+                : null;
+    }
+
+    /// A replication connection accepts `SHOW` since PostgreSQL 10. If the result is ambiguous,
+    /// queries as the rewind role, provided that it may log in.
+    private static boolean isInRecovery(
+            PostgresInstance instance, ServerAddress address, RemoteSession replication)
+            throws SQLException {
+        int major = replication.major();
+        if (major >= 14) {
+            return "on".equals(replication.one("SHOW in_hot_standby"));
+        }
+        if (major >= 10 && "off".equals(replication.one("SHOW default_transaction_read_only"))) {
+            return "on".equals(replication.one("SHOW transaction_read_only"));
+        }
+        try (RemoteSession connection = RemoteLogin.open(instance, target(instance, address))) {
+            return "t".equals(connection.one("SELECT pg_is_in_recovery()"));
+        } catch (SQLException e) {
+            if (Sql.isLoginRefused(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /// Checks that the source's control file has the current timeline; otherwise `pg_rewind` would
+    /// use the wrong divergence point. Runs a checkpoint if the role is allowed to.
+    ///
+    /// @return null if the source is ready, otherwise the reason
+    public static @Nullable String notCheckpointed(PostgresInstance instance, ServerAddress address)
+            throws SQLException, InterruptedException {
+        try (RemoteSession connection = RemoteLogin.open(instance, target(instance, address))) {
+            if (!"f".equals(connection.one("SELECT pg_is_in_recovery()"))) {
+                return "the source " + address.urlForm() + " is in recovery";
+            }
+            if ("t".equals(connection.one(ON_ONE_TIMELINE))) {
+                return null;
+            }
+            boolean superuser =
+                    "t"
+                            .equals(
+                                    connection.one(
+                                            "SELECT rolsuper FROM pg_roles WHERE rolname = current_user"));
+            if (superuser && checkpoint(instance, address, connection)) {
+                return null;
+            }
+        }
+        return "the source "
+                + address.urlForm()
+                + " has not completed a checkpoint since its promotion";
+    }
+
+    /// Uses another session of the same kind, with a longer timeout.
+    private static boolean checkpoint(
+            PostgresInstance instance, ServerAddress address, RemoteSession like)
+            throws SQLException, InterruptedException {
+        Duration timeout = Duration.ofMinutes(30);
+        if (like instanceof DriverSession) {
+            return Checkpoint.run(target(instance, address), timeout, () -> !responds(like));
+        }
+        try (RemoteSession session =
+                LibpqSession.open(instance, target(instance, address).withTimeout(timeout))) {
+            session.rows("CHECKPOINT");
+            return true;
+        }
+    }
+
+    /// A session that waits for a result does not notice that the host is lost.
+    private static boolean responds(RemoteSession session) {
+        try {
+            return session.one("SELECT 1") != null;
+        } catch (SQLException _) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.tamada.pg.sql;
+
+import io.tamada.dcs.libpq.LibpqEnvironment;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Where libpq finds the credentials that a configuration leaves out.
+public final class LibpqDefaults {
+    private static final LibpqEnvironment ENVIRONMENT = LibpqEnvironment.ofProcess();
+
+    private LibpqDefaults() {}
+
+    /// Returns false only if libpq has no password for the user on any server.
+    public static boolean mayHavePassword(String user) {
+        if (!ENVIRONMENT.variable("password").isEmpty()
+                || !ENVIRONMENT.variable("service").isEmpty()) {
+            return true;
+        }
+        String given = ENVIRONMENT.variable("passfile");
+        try (Stream<String> lines =
+                Files.lines(
+                        given.isEmpty() ? ENVIRONMENT.inHome(".pgpass") : Path.of(given),
+                        StandardCharsets.ISO_8859_1)) {
+            return lines.anyMatch(
+                    Pattern.compile("(.*:){3}(\\*|" + Pattern.quote(user) + "):.+")
+                            .asMatchPredicate());
+        } catch (IOException | UncheckedIOException _) {
+            return false;
+        }
+    }
+
+    /// Returns false only if libpq has no client certificate.
+    public static boolean mayHaveCertificate() {
+        return !ENVIRONMENT.variable("sslcert").isEmpty()
+                || !ENVIRONMENT.variable("service").isEmpty()
+                || Files.exists(ENVIRONMENT.inHome(".postgresql/postgresql.crt"));
+    }
+}

@@ -1,0 +1,86 @@
+package io.tamada.pg.task;
+
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.os.Job;
+import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.Checkpoint;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ProgressMeter;
+import io.tamada.pg.server.ServerAlarms;
+import io.tamada.pg.server.ServerProcesses;
+import io.tamada.pg.sql.Sql;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+
+/// Runs the checkpoint after a promotion, which `pg_rewind` on the other members waits for. At most
+/// one runs at a time.
+public final class PromotionCheckpoint {
+
+    private static final System.Logger LOG = System.getLogger(PromotionCheckpoint.class.getName());
+
+    private static final Duration STALL = Duration.ofSeconds(10);
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
+
+    /// The checkpointer has received the request by the time the statement is cancelled.
+    private static final String REQUEST_ONLY = "SET LOCAL statement_timeout = 100; CHECKPOINT";
+
+    private final TimeSource time;
+    private final Changes changes;
+    private final Job job;
+    private volatile boolean stalled;
+
+    public PromotionCheckpoint(Background background, Changes changes) {
+        time = background.time();
+        this.changes = changes;
+        job = background.job("promotion-checkpoint");
+    }
+
+    /// Returns immediately.
+    public void start(PostgresInstance instance) {
+        job.poll(Duration.ZERO, () -> run(instance));
+    }
+
+    private void run(PostgresInstance instance) throws InterruptedException {
+        boolean done = false;
+        try {
+            ProgressMeter meter =
+                    ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(instance));
+            done =
+                    Checkpoint.run(
+                            instance.local(),
+                            null,
+                            () -> {
+                                stalled = meter.hasStalledFor(STALL);
+                                return false;
+                            });
+            if (!done) {
+                instance.sql.execute(REQUEST_ONLY);
+            }
+        } catch (SQLException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "The checkpoint after the promotion has not completed, and will be requested again: {0}",
+                    Sql.problem(e));
+        } finally {
+            stalled = false;
+            job.dueIn(done ? Duration.ZERO : PAUSE_AFTER_FAILURE);
+            changes.notifyListeners();
+        }
+    }
+
+    public List<Problem> problems() {
+        return stalled
+                ? List.of(
+                        ServerAlarms.CHECKPOINT_STALLED.problem(
+                                "the checkpoint after the promotion is making no progress, and pg_rewind on other members is waiting for it",
+                                "check the checkpointer process and the disks"))
+                : List.of();
+    }
+
+    public void close() {
+        job.interrupt();
+    }
+}

@@ -1,0 +1,129 @@
+package io.tamada.pg.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.pg.ServerFixture;
+import io.tamada.pg.TestServer;
+import io.tamada.pg.guard.Leases;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.wal.ArchiveCommands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The agent archives only what the server cannot, and leaves nothing behind. The archive works
+/// once its directory exists.
+@Tag("integration")
+class ArchiveHelpersTest extends ServerFixture {
+
+    private Path archive() {
+        return folder.resolve("archive");
+    }
+
+    private TestServer archiving(String name) {
+        String command = "cat %%p >%s/%%f".formatted(archive());
+        return server(
+                name,
+                Map.of(
+                        "basebackup",
+                        List.of(),
+                        "parameters",
+                        parameters(Map.of("archive_mode", "on", "archive_command", command))));
+    }
+
+    private static String fill(TestServer primary) {
+        primary.sql("SELECT txid_current()");
+        return primary.sql("SELECT pg_walfile_name(pg_switch_wal())");
+    }
+
+    @Test
+    void aStoppingAgentDeliversItsBacklogOrSaysThatItCouldNot() throws Exception {
+        TestServer one = archiving("one");
+        TestServer two = archiving("two");
+        one.bootstrap(two);
+        String segment = fill(one);
+        one.succeed(FAST);
+        two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE, List.of()));
+        two.sql("SELECT pg_create_physical_replication_slot('one', true)");
+        one.succeed(new PostgresTask.StartStandby(two.upstream(), false, TestServer.PATIENCE));
+        one.awaitStreaming(Timeline.of(2));
+        one.succeed(FAST);
+        two.succeed(FAST);
+        one.manager.close();
+
+        assertThat(one.manager.finishArchiving()).contains("not archived", "archive_command");
+        Files.createDirectory(archive());
+        assertThat(one.manager.finishArchiving()).isNull();
+
+        assertThat(
+                        PosixFilePermissions.toString(
+                                Files.getPosixFilePermissions(archive().resolve(segment))))
+                .as("the server's file mode")
+                .isEqualTo("rw-------");
+    }
+
+    @Test
+    void aSnapshotOfAnotherMemberHasNoBacklog() throws Exception {
+        TestServer one = archiving("one");
+        TestServer copy = archiving("copy");
+        one.bootstrap();
+        fill(one);
+        one.succeed(FAST);
+        assertThat(
+                        new ProcessBuilder(
+                                        "cp", "-aT", one.data().toString(), copy.data().toString())
+                                .start()
+                                .waitFor())
+                .isZero();
+
+        for (TestServer server : List.of(one, copy)) {
+            new Backlog(server.site()).record();
+        }
+
+        assertThat(new Backlog(one.site()).needsWal()).isTrue();
+        assertThat(new Backlog(copy.site()).needsWal()).isFalse();
+    }
+
+    @Test
+    void aReinitArchivesWhatItCannotCopy() throws IOException {
+        TestServer one = archiving("one");
+        TestServer two = archiving("two");
+        one.bootstrap(two);
+        String segment = fill(one);
+        one.manager.expectSystemId(one.primary().server().systemId());
+        one.succeed(FAST);
+        two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE, List.of()));
+        Files.createFile(folder.resolve("one.unarchived"));
+        Files.createDirectory(archive());
+
+        one.succeed(new PostgresTask.Reinitialize(two.upstream(), false));
+
+        assertThat(archive().resolve(segment)).exists();
+    }
+
+    @Test
+    void aLookIntoTheArchiveLeavesNoPrefetchRunning() throws Exception {
+        TestServer one = server("one");
+        Files.createDirectories(one.data());
+        Path pid = folder.resolve("pid");
+
+        assertThat(
+                        new ArchiveCommands(one.site())
+                                .tryRestore(
+                                        "sleep 600 & echo $! >" + pid + "; : >%p",
+                                        "segment",
+                                        TestServer.PATIENCE)
+                                .succeeded())
+                .isTrue();
+
+        OsProcess prefetch = OsProcess.of(Long.parseLong(Files.readString(pid).strip()));
+        assertThat(prefetch == null || !prefetch.isAlive()).isTrue();
+    }
+}

@@ -1,0 +1,15 @@
+package io.tamada.pg.archive;
+
+import io.tamada.pg.UnpackedServer;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/// The same on the newest supported version.
+@Tag("full")
+class SameAsBareCommand19Test extends SameAsBareCommandTest {
+
+    @Override
+    protected Map<String, ?> version() {
+        return UnpackedServer.settings("19");
+    }
+}

@@ -1,0 +1,15 @@
+package io.tamada.pg.archive;
+
+import io.tamada.pg.UnpackedServer;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/// The same on the oldest supported version.
+@Tag("full")
+class StandbyArchive96Test extends StandbyArchiveTest {
+
+    @Override
+    protected Map<String, ?> version() {
+        return UnpackedServer.settingsWithSyncedBackup("9.6");
+    }
+}

@@ -1,0 +1,126 @@
+package io.tamada.pg.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tamada.pg.ServerFixture;
+import io.tamada.pg.TestServer;
+import io.tamada.pg.UnpackedServer;
+import io.tamada.pg.hba.HbaRules;
+import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a new cluster gets if its configuration has no options for `initdb` and no `pg_hba`.
+@Tag("integration")
+class NewClusterDefaultsTest extends ServerFixture {
+
+    private static final Credentials WITHOUT_PASSWORD =
+            new Credentials("super", null, null, Map.of());
+
+    @Test
+    void itHasChecksumsAndTrustsNobody() {
+        bare("two", Map.of(), Map.of()).cloneAndStart(safeByDefault(Map.of()));
+    }
+
+    @Test
+    void checksumsCanBeDeclined() {
+        declined(Map.of(), "no-data-checksums");
+        declined(Map.of(), Map.of("data-checksums", false));
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {"9.6", "12", "18", "19"})
+    void theSameOnOtherVersions(String major) {
+        Map<String, ?> version = UnpackedServer.settings(major);
+        safeByDefault(version);
+        declined(version, "no-data-checksums");
+    }
+
+    private TestServer safeByDefault(Map<String, ?> version) {
+        TestServer one = bare("one", version, Map.of());
+        one.bootstrap();
+
+        assertThat(one.sql("SHOW data_checksums")).isEqualTo("on");
+        assertThat(methods(one)).doesNotContain("trust");
+        assertThatThrownBy(() -> one.connect(WITHOUT_PASSWORD)).hasMessageContaining("password");
+        return one;
+    }
+
+    private void declined(Map<String, ?> version, Object option) {
+        TestServer server =
+                bare(
+                        option instanceof String ? "word" : "flag",
+                        version,
+                        Map.of("initdb", List.of(option)));
+        server.bootstrap();
+
+        assertThat(server.sql("SHOW data_checksums")).isEqualTo("off");
+    }
+
+    @Test
+    void anAgentWithoutAPasswordLogsInAsItsSystemUser() throws SQLException {
+        TestServer server =
+                bare(
+                        "one",
+                        Map.of("authentication", Map.of("superuser", Map.of("username", "super"))),
+                        Map.of("pg_hba", List.of("local all all md5")));
+        server.bootstrap();
+        server.restartAgent();
+
+        server.primary();
+        try (Connection agent = Sql.open(server.site().local())) {
+            assertThat(Sql.one(agent, "SELECT current_user")).isEqualTo("super");
+        }
+        assertThat(methods(server)).doesNotContain("trust");
+        assertThatThrownBy(() -> server.connect(WITHOUT_PASSWORD)).hasMessageContaining("password");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRulesOfTheBootstrapApplyToEverybodyButTheAgent(boolean overSocket) {
+        TestServer server =
+                bare(
+                        "one",
+                        Map.of("use_unix_socket", overSocket),
+                        Map.of("pg_hba", List.of("host all all all reject")));
+        server.bootstrap();
+
+        server.primary();
+        assertThatThrownBy(() -> server.connect(server.serverSettings().rewind))
+                .hasMessageContaining("rejects");
+    }
+
+    @Test
+    void aMethodThatTheUserNamesAppliesOnlyToItsConnections() {
+        TestServer server =
+                bare("one", Map.of(), Map.of("initdb", List.of(Map.of("auth-host", "trust"))));
+        server.bootstrap();
+
+        assertThat(server.sql("SELECT current_user", WITHOUT_PASSWORD)).isEqualTo("super");
+        assertThat(methods(server)).containsOnly("peer", "trust");
+    }
+
+    private TestServer bare(String name, Map<String, ?> more, Map<String, ?> bootstrap) {
+        TestServer server = server(name, more);
+        server.section.remove("pg_hba");
+        server.bootstrapSection.clear();
+        server.bootstrapSection.putAll(bootstrap);
+        server.restartAgent();
+        return server;
+    }
+
+    private static List<String> methods(TestServer server) {
+        return HbaRules.of(lines(server.data().resolve("pg_hba.conf"))).rules().stream()
+                .map(HbaRules.Rule::method)
+                .toList();
+    }
+}

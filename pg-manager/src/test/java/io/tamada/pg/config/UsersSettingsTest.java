@@ -1,0 +1,132 @@
+package io.tamada.pg.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.ServerFixture;
+import io.tamada.pg.TestServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// What the user has set, or what happens around the server, is neither lost nor published.
+@Tag("integration")
+class UsersSettingsTest extends ServerFixture {
+    @Test
+    void aDeletedPasswordFileComesBack() throws IOException {
+        TestServer standby = server("two");
+        server("one").bootstrap(standby);
+        Path file = standby.site().settings.pgpass;
+        String content = Files.readString(file);
+
+        Files.delete(file);
+
+        standby.await(
+                "the file",
+                _ -> standby.manager.facts().storageFault() == null && Files.exists(file));
+        assertThat(file).hasContent(content);
+    }
+
+    @Test
+    void aMissingIncludeFailsTheStartAndOneWithoutArchivingIsObserved() throws IOException {
+        TestServer primary = server("one");
+        TestServer standby = server("two");
+        primary.bootstrap();
+        Path site =
+                Files.writeString(
+                        folder.resolve("site.conf"), "archive_mode = on\narchive_command = true\n");
+        Files.writeString(
+                primary.data().resolve("postgresql.base.conf"), "include '" + site + "'\n");
+        primary.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
+        Files.delete(site);
+        standby.succeed(new PostgresTask.Clone(primary.upstream(), false));
+        PostgresTask start =
+                new PostgresTask.StartStandby(primary.upstream(), false, TestServer.PATIENCE);
+
+        assertThat(standby.run(start))
+                .isInstanceOf(TaskResult.Failed.class)
+                .asString()
+                .contains(site.toString());
+
+        Files.createFile(site);
+        standby.succeed(start);
+        for (TestServer server : List.of(primary, standby)) {
+            server.await("the check", _ -> server.manager.observations().containsKey("archives"));
+            assertThat(server.manager.observations())
+                    .containsEntry("archives", server.equals(primary))
+                    .containsEntry("offers_tls", false);
+        }
+    }
+
+    @Test
+    void aFailedStartDoesNotQuoteWhatTheRestoreCommandPrinted() throws IOException {
+        TestServer primary = server("one");
+        TestServer standby =
+                server(
+                        "two",
+                        Map.of(
+                                "recovery_conf",
+                                Map.of(
+                                        "restore_command",
+                                        "echo FATAL: could not use hush >&2; exit 200")));
+        primary.bootstrap();
+        standby.succeed(new PostgresTask.Clone(primary.upstream(), false));
+
+        try (var segments = Files.newDirectoryStream(standby.data().resolve("pg_wal"), "0*")) {
+            for (Path segment : segments) {
+                Files.delete(segment);
+            }
+        }
+
+        assertThat(
+                        standby.run(
+                                new PostgresTask.StartStandby(
+                                        Upstream.none(), false, TestServer.PATIENCE)))
+                .asString()
+                .contains("could not restore file")
+                .doesNotContain("hush");
+    }
+
+    @Test
+    void aFailedStartGivesThePlaceOfAMisquotedCommandButNotItsText() throws IOException {
+        TestServer primary = server("one");
+        primary.bootstrap();
+        Files.writeString(
+                primary.data().resolve("postgresql.base.conf"),
+                "archive_command = 'KEY='hush' put %p'\n");
+
+        assertThat(primary.run(new PostgresTask.Restart(null, TestServer.PATIENCE)))
+                .asString()
+                .contains("syntax error", "line 1")
+                .doesNotContain("hush");
+    }
+
+    @Test
+    void aHandoverWritesNoPaddingForItsStandbysToReceive() {
+        TestServer primary = server("one");
+        primary.bootstrap(server("two"));
+        primary.configure(Map.of("synchronous_mode", true));
+        assertThat(primary.apply(new PostgresOrder.SetSynchronousStandbys("two")))
+                .isEqualTo(OrderResult.DONE);
+        primary.sql("SELECT pg_switch_wal()");
+        Lsn before =
+                Lsn.parse(
+                        primary.sql(
+                                "SELECT pg_logical_emit_message(true, 'fill', repeat('x', 7000000))"));
+
+        primary.succeed(FAST);
+
+        assertThat(Objects.requireNonNull(primary.stopped().control()).checkpoint().minus(before))
+                .isLessThan(1 << 20);
+    }
+}

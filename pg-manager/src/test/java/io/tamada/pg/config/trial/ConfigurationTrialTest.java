@@ -1,0 +1,558 @@
+package io.tamada.pg.config.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.ConfigurationCheck;
+import io.tamada.pg.Scripts;
+import io.tamada.pg.ServerFixture;
+import io.tamada.pg.TestServer;
+import io.tamada.pg.UnpackedServer;
+import io.tamada.pg.config.file.RestoreGate;
+import io.tamada.testkit.Certificates;
+import io.tamada.testkit.internal.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a real server is given when its settings are wrong.
+@Tag("integration")
+class ConfigurationTrialTest extends ServerFixture {
+
+    private static final PostgresTask RESTART = new PostgresTask.Restart(null, TestServer.PATIENCE);
+    private static final PostgresTask START = new PostgresTask.StartPrimary(TestServer.PATIENCE);
+
+    private TestServer running(Map<String, ?> more) {
+        TestServer one = server("one", more);
+        one.section.put("parameters", parameters(Map.of("work_mem", "5MB")));
+        one.manager.settings(one.settings());
+        one.bootstrap();
+        one.configure(Map.of());
+        // This starts the periodic work.
+        assertThat(one.manager.facts().storageFault()).isNull();
+        return one;
+    }
+
+    private void change(TestServer server, Map<String, ?> parameters) {
+        Map<String, Object> all = parameters(Map.of());
+        all.putAll(parameters);
+        server.section.put("parameters", all);
+        server.manager.settings(server.settings());
+        server.configure(Map.of());
+    }
+
+    private static List<String> alarms(TestServer server, String code) {
+        return server.manager.currentProblems().stream()
+                .filter(p -> p.code().id().equals(code))
+                .map(Problem::message)
+                .toList();
+    }
+
+    private static Set<String> pending(TestServer server) {
+        return server.primary().server().pendingRestart().reasons().keySet();
+    }
+
+    private static String failure(TaskResult result) {
+        assertThat(result).isInstanceOf(TaskResult.Failed.class);
+        return ((TaskResult.Failed) result).problem();
+    }
+
+    @Test
+    void whatFailsStaysOutAndTheRestTakesEffect() throws IOException {
+        severalMistakesAtOnce(running(Map.of()));
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"9.6", "10", "11", "12", "13", "14", "16", "17", "18", "19"})
+    void onEveryVersion(String major) throws IOException {
+        Map<String, Object> settings = new HashMap<>(UnpackedServer.settings(major));
+        severalMistakesAtOnce(running(settings));
+    }
+
+    private void severalMistakesAtOnce(TestServer one) throws IOException {
+        long server = one.postmasterPid();
+        String rules = Files.readString(one.data().resolve("pg_hba.conf"));
+        one.section.put(
+                "pg_hba",
+                List.of(
+                        "host all all 127.0.0.1/32 md5",
+                        "host replication all 127.0.0.1/32 md6 ldapbindpasswd=hidden"));
+        one.section.put("pg_ident", List.of("map only_two"));
+        one.section.put("custom_conf", "none.conf");
+        change(
+                one,
+                Map.of(
+                        "max_connections",
+                        30,
+                        "superuser_reserved_connections",
+                        40,
+                        "ssl",
+                        "on",
+                        "ssl_cert_file",
+                        "none.crt",
+                        "session_preload_libraries",
+                        "no_such_library",
+                        "work_mem",
+                        "lots",
+                        "deadlock_timeout",
+                        "7s"));
+
+        assertThat(alarms(one, "configuration_rejected"))
+                .hasSize(6)
+                .anySatisfy(a ->
+                        assertThat(a).startsWith("postgresql.custom_conf:").contains("none.conf"))
+                .anySatisfy(a ->
+                        assertThat(a)
+                                .contains(
+                                        "parameters.max_connections",
+                                        "parameters.superuser_reserved_connections",
+                                        "must be less than"))
+                .anySatisfy(a ->
+                        assertThat(a).startsWith("postgresql.parameters.ssl,").contains("none.crt"))
+                .anySatisfy(a ->
+                        assertThat(a)
+                                .startsWith("postgresql.pg_hba:")
+                                .contains("line 2: host replication", "\"md6\"")
+                                .doesNotContain("hidden"))
+                .anySatisfy(a ->
+                        assertThat(a).startsWith("postgresql.pg_ident:").contains("missing entry"))
+                .anySatisfy(a ->
+                        assertThat(a)
+                                .startsWith("postgresql.parameters.session_preload_libraries:")
+                                .contains("no_such_library"));
+        assertThat(one.sql("SHOW deadlock_timeout")).isEqualTo("7s");
+        assertThat(one.sql("SHOW work_mem")).isEqualTo("5MB");
+        assertThat(one.data().resolve("pg_hba.conf")).hasContent(rules);
+        assertThat(pending(one)).contains("max_connections");
+        assertThat(failure(one.run(RESTART))).contains("restart refused", "max_connections");
+        assertThat(one.postmasterPid()).isEqualTo(server);
+
+        one.succeed(FAST);
+        one.restartAgent();
+        one.succeed(START);
+        assertThat(one.sql("SHOW max_connections")).isEqualTo("100");
+        assertThat(one.sql("SHOW work_mem")).isEqualTo("5MB");
+        assertThat(alarms(one, "configuration_rejected")).hasSize(6);
+    }
+
+    @Test
+    void aStartThatFailsFallsBackAndStaysSynchronous() {
+        TestServer one = running(Map.of());
+        Map<String, Object> strict =
+                Map.of("synchronous_mode", true, "synchronous_mode_strict", true);
+        Map<String, Object> wanted =
+                parameters(Map.of("work_mem", "6MB", "synchronous_commit", "remote_apply"));
+        wanted.put("shared_buffers", "7TB");
+        wanted.put("huge_pages", "on");
+        one.section.put("parameters", wanted);
+        one.manager.settings(one.settings());
+        one.configure(strict);
+        assertThat(one.apply(new PostgresOrder.SetSynchronousStandbys("\"two\"")))
+                .isEqualTo(OrderResult.DONE);
+        assertThat(one.problems()).isEmpty();
+
+        assertThat(failure(one.run(RESTART))).contains("previous configuration", "shared memory");
+
+        Runnable hasFallenBack =
+                () -> {
+                    assertThat(one.sql("SHOW shared_buffers")).isEqualTo("16MB");
+                    assertThat(one.sql("SHOW work_mem")).isEqualTo("6MB");
+                    assertThat(one.sql("SHOW synchronous_commit")).isEqualTo("remote_apply");
+                    assertThat(one.sql("SHOW synchronous_standby_names")).isEqualTo("\"two\"");
+                    assertThat(alarms(one, "configuration_fallback"))
+                            .singleElement()
+                            .asString()
+                            .contains("shared_buffers", "shared memory");
+                    assertThat(pending(one)).contains("shared_buffers");
+                    assertThat(one.data().resolve("postgresql.conf"))
+                            .content()
+                            .doesNotContain("7TB");
+                };
+        hasFallenBack.run();
+        one.restartAgent();
+        one.configure(strict);
+        hasFallenBack.run();
+
+        change(one, Map.of());
+        assertThat(one.problems()).isEmpty();
+        assertThat(pending(one)).isEmpty();
+    }
+
+    @Test
+    @Tag("full")
+    void aServerThatAnotherAgentStartedFallsBackToItsRunningValues() throws IOException {
+        TestServer one = running(Map.of());
+        Files.delete(one.data().resolve("postgresql.started.json"));
+        one.restartAgent();
+        change(one, Map.of("shared_buffers", "7TB", "huge_pages", "on"));
+        one.succeed(FAST);
+        one.restartAgent();
+
+        one.succeed(START);
+
+        assertThat(one.sql("SHOW shared_buffers")).isEqualTo("16MB");
+        assertThat(alarms(one, "configuration_fallback")).hasSize(1);
+    }
+
+    @Test
+    @Tag("full")
+    void aFailureWithAnotherCauseLeavesNoFallback() throws IOException {
+        TestServer one = running(Map.of());
+        change(one, Map.of("shared_buffers", "20MB"));
+        one.succeed(FAST);
+        Path wal = one.data().resolve("pg_wal");
+        Files.move(wal, folder.resolve("wal"));
+
+        assertThat(failure(one.run(START))).contains("pg_wal");
+        assertThat(((LocalPostgres.Stopped) one.look()).lastFailure()).contains("pg_wal");
+
+        Files.move(folder.resolve("wal"), wal);
+        one.succeed(START);
+        assertThat(one.sql("SHOW shared_buffers")).isEqualTo("20MB");
+        assertThat(one.problems()).isEmpty();
+    }
+
+    @Test
+    @Tag("full")
+    void rulesThatLockOutTheAgentOrReplicationStayOut() {
+        TestServer one = running(Map.of());
+        String replication = "host replication all 127.0.0.1/32 md5";
+        String others = "host all all 127.0.0.1/32 md5";
+        Map.of(
+                        List.of(others), "lock out replication (user repl): no entry matches",
+                        List.of(others, "host replication all 10.9.9.0/24 md5"),
+                                "lock out replication (user repl from 127.0.0.1)",
+                        List.of("host all super all reject", others, replication),
+                                "'host all super all reject' rejects it",
+                        List.of("hostssl all all all md5", replication), "TLS is off")
+                .forEach((rules, reason) -> {
+                    one.section.put("pg_hba", rules);
+                    change(one, Map.of());
+                    assertThat(alarms(one, "configuration_rejected"))
+                            .singleElement()
+                            .asString()
+                            .contains(reason);
+                    assertThat(one.data().resolve("pg_hba.conf"))
+                            .content()
+                            .contains("local all all md5");
+                });
+
+        one.section.put("pg_hba", List.of(others));
+        one.section.put("trial_start", false);
+        change(one, Map.of());
+        assertThat(one.problems()).isEmpty();
+        assertThat(one.data().resolve("pg_hba.conf")).content().doesNotContain("replication");
+    }
+
+    @Test
+    void theAgentsSocketIsProtectedWhileTheServerIsStoppedToo() {
+        TestServer one = running(Map.of("use_unix_socket", true));
+        String replication = "host replication all 127.0.0.1/32 md5";
+        one.succeed(FAST);
+        one.section.put("pg_hba", List.of("host all all all md5", replication));
+        one.restartAgent();
+        one.succeed(START);
+
+        assertThat(alarms(one, "configuration_rejected"))
+                .singleElement()
+                .asString()
+                .contains("lock out the agent (user super on the Unix-domain socket)");
+        assertThat(one.data().resolve("pg_hba.conf")).content().contains("local all all md5");
+
+        one.section.put("pg_hba", List.of("local all all md5", replication));
+        change(one, Map.of());
+        assertThat(one.problems()).isEmpty();
+        change(one, Map.of("unix_socket_directories", ""));
+        assertThat(alarms(one, "configuration_rejected"))
+                .singleElement()
+                .asString()
+                .contains(
+                        "unix_socket_directories",
+                        "lock out the agent (user super from localhost)");
+    }
+
+    @Test
+    @Tag("full")
+    void aRestartIsNoLongerPendingWhenTheChangeIsTakenBack() {
+        TestServer one = running(Map.of());
+        change(one, Map.of("max_files_per_process", 500));
+        assertThat(pending(one)).containsExactly("max_files_per_process");
+        change(one, Map.of());
+        assertThat(pending(one)).isEmpty();
+
+        one.sql("ALTER SYSTEM SET max_files_per_process = 500");
+        one.manager.readFilesAgain();
+        one.configure(Map.of());
+        assertThat(pending(one)).containsExactly("max_files_per_process");
+        one.sql("ALTER SYSTEM RESET max_files_per_process");
+        TestServer.awaitTrue("the end of the pending restart", () -> pending(one).isEmpty());
+    }
+
+    @Test
+    @Tag("full")
+    void aMistakeForAnotherRoleIsReportedAndARejectionEndsWithItsCause() throws IOException {
+        TestServer one = running(Map.of());
+        Path library = folder.resolve("later.so");
+        one.section.put(
+                "parameters_replica", Map.of("shared_preload_libraries", library.toString()));
+        change(one, Map.of());
+        assertThat(alarms(one, "configuration_rejected"))
+                .singleElement()
+                .asString()
+                .contains("later.so");
+
+        Files.createSymbolicLink(
+                library,
+                Path.of(
+                        one.sql("SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'"),
+                        "plpgsql.so"));
+
+        TestServer.awaitTrue("another trial", () -> one.problems().isEmpty());
+    }
+
+    @Test
+    @Tag("full")
+    void aTrialThatHangsOrCannotWorkHoldsNothingBack() throws Exception {
+        Path mode = Files.writeString(folder.resolve("mode"), "");
+        Path postgres =
+                Scripts.write(
+                        folder,
+                        "postgres",
+                        """
+                        case "$*" in *tamada-trial-*)
+                          while grep -q hang '%s'; do sleep 0.05; done
+                          echo 'FATAL:  this build needs its key file' >&2; exit 1 ;;
+                        esac
+                        exec '%s/postgres' "$@"
+                        """
+                                .formatted(mode, UnpackedServer.ofThisMachine()));
+        TestServer one =
+                running(
+                        Map.of(
+                                "bin_dir",
+                                UnpackedServer.ofThisMachine().toString(),
+                                "bin_name",
+                                Map.of("postgres", postgres.toString())));
+        Files.writeString(mode, "hang");
+        one.section.put("parameters", parameters(Map.of("work_mem", "7MB")));
+        one.manager.settings(one.settings());
+
+        ClusterSettings synchronous =
+                ClusterSettings.of(ConfigDocument.of(Map.of("synchronous_mode", true)));
+        assertThat(one.manager.apply(new PostgresOrder.Configure(synchronous), one.soon()))
+                .isEqualTo(OrderResult.DONE);
+        assertThat(one.apply(new PostgresOrder.SetSynchronousStandbys("\"two\"")))
+                .isEqualTo(OrderResult.DONE);
+        assertThat(one.sql("SHOW synchronous_standby_names")).isEqualTo("\"two\"");
+        assertThat(one.sql("SHOW work_mem")).isEqualTo("5MB");
+        assertThat(one.manager.pendingRestart(synchronous)).isEmpty();
+
+        Files.writeString(mode, "");
+        assertThat(one.manager.awaitConfigured(one.soon())).isTrue();
+        Eventually.await(
+                "it is installed", () -> one.manager.pendingRestart(synchronous).isPresent());
+        assertThat(one.manager.pendingRestart(ClusterSettings.DEFAULT)).isEmpty();
+        assertThat(one.sql("SHOW work_mem")).isEqualTo("7MB");
+        assertThat(one.problems()).isEmpty();
+        one.succeed(RESTART);
+    }
+
+    @Test
+    @Tag("full")
+    void aTrialLeavesTheFilesOfTheRunningServerAlone() throws Exception {
+        Path pid = folder.resolve("external.pid");
+        Map<String, Object> own =
+                Map.of(
+                        "external_pid_file",
+                        pid.toString(),
+                        "shared_preload_libraries",
+                        "pg_stat_statements",
+                        "logging_collector",
+                        "on",
+                        "log_directory",
+                        folder.resolve("logs").toString(),
+                        "log_filename",
+                        "server.log");
+        TestServer one = running(Map.of());
+        Files.writeString(
+                one.data().resolve("postgresql.base.conf"),
+                "data_directory = '" + one.data() + "'\n");
+        change(one, own);
+        one.succeed(RESTART);
+        one.sql("CREATE EXTENSION pg_stat_statements SCHEMA public");
+        one.sql("SELECT 'before the trial' AS marker");
+        String log = Files.readString(folder.resolve("logs/server.log"));
+        String conf = Files.readString(one.data().resolve("postgresql.conf"));
+        Map<String, Object> candidate = parameters(own);
+        candidate.putAll(
+                Map.of("shared_buffers", "32MB", "pg_stat_statements.track", "everything"));
+        one.section.put("parameters", candidate);
+
+        ConfigurationCheck check = one.manager.check(one.settings(), ClusterSettings.DEFAULT);
+
+        assertThat(check.restart().reasons()).containsOnlyKeys("shared_buffers");
+        assertThat(check.rejected())
+                .singleElement()
+                .asString()
+                .contains("pg_stat_statements.track", "everything");
+        assertThat(check.warnings()).isEmpty();
+        assertThat(pid).content().isEqualToIgnoringWhitespace(Long.toString(one.postmasterPid()));
+        assertThat(folder.resolve("logs/server.log")).hasContent(log);
+        assertThat(one.data().resolve("postgresql.conf")).hasContent(conf);
+        assertThat(
+                        one.sql(
+                                "SELECT count(*) FROM public.pg_stat_statements WHERE query LIKE '%AS marker'"))
+                .isEqualTo("1");
+    }
+
+    @Test
+    @Tag("full")
+    void anotherVersionCanTryTheConfiguration() {
+        Path programs = Path.of(String.valueOf(UnpackedServer.settings("18").get("bin_dir")));
+        TestServer one = running(Map.of());
+        one.section.put(
+                "parameters",
+                parameters(
+                        Map.of(
+                                "old_snapshot_threshold",
+                                "1h",
+                                "shared_preload_libraries",
+                                "adminpack")));
+
+        OtherVersion.Findings found = trial(one, programs);
+
+        assertThat(found.corrections())
+                .singleElement()
+                .asString()
+                .contains("old_snapshot_threshold");
+        assertThat(found.failures())
+                .singleElement()
+                .asString()
+                .contains("could not access file \"adminpack\"");
+        one.section.put("parameters", parameters(Map.of()));
+        assertThat(trial(one, programs).failures()).isEmpty();
+    }
+
+    private static OtherVersion.Findings trial(TestServer server, Path programs) {
+        try {
+            return OtherVersion.trial(server.site(), programs, MemberRole.PRIMARY);
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static List<String> checked(TestServer server) throws InterruptedException {
+        return server.manager
+                .check(server.settings(), ClusterSettings.of(ConfigDocument.of(Map.of())))
+                .rejected();
+    }
+
+    @Test
+    void aRecoveryCommandThatCannotRunStaysOut() throws InterruptedException {
+        TestServer one = running(Map.of());
+        one.section.put(
+                "recovery_conf",
+                Map.of(
+                        "restore_command",
+                        "env A=secret pgbackrst %f %p",
+                        "recovery_end_command",
+                        "tuoch done"));
+        assertThat(checked(one).toString())
+                .contains("restore_command", "recovery_end_command")
+                .doesNotContain("secret");
+        one.succeed(FAST);
+        one.restartAgent();
+        one.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        assertThat(alarms(one, "configuration_rejected")).hasSize(2);
+        for (String command : List.of("cp 'archive/%f' %p", "cpy archive/%f %p")) {
+            one.section.put("recovery_conf", Map.of("restore_command", command));
+            change(one, Map.of());
+            assertThat(RestoreGate.unwrap(one.sql("SHOW restore_command")))
+                    .isEqualTo("cp 'archive/%f' %p");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aLibraryThatEndsEverySessionStaysOut() {
+        TestServer one = running(Map.of());
+        change(one, Map.of("local_preload_libraries", "$libdir/auto_explain"));
+        assertThat(alarms(one, "configuration_rejected").toString())
+                .contains("no client could log in");
+        change(one, Map.of("session_preload_libraries", "auto_explain, pg_stat_statements"));
+        assertThat(one.sql("SHOW session_preload_libraries")).contains("auto_explain");
+    }
+
+    @Test
+    void theCheckObjectsToWhatWouldStopCommitsOrArchiving() throws InterruptedException {
+        TestServer one = running(Map.of());
+        one.section.put(
+                "parameters",
+                parameters(
+                        Map.of(
+                                "synchronous_standby_names",
+                                "ANY 1 (node2)",
+                                "archive_command",
+                                "pgbackrst %p")));
+        assertThat(checked(one).toString()).contains("every commit would wait", "archive_command");
+    }
+
+    /// No `hostssl` entry shows that TLS is needed.
+    @Test
+    void tlsStaysOnForALoginThatRequiresIt() throws Exception {
+        Certificates.Signed own =
+                Certificates.authority(folder.resolve("pki")).sign("server", "127.0.0.1");
+        Files.setPosixFilePermissions(own.key(), PosixFilePermissions.fromString("rw-------"));
+        Map<String, String> login =
+                Map.of("username", "super", "password", "secret", "sslmode", "require");
+        TestServer one =
+                server(
+                        "one",
+                        Map.of(
+                                "authentication",
+                                Map.of(
+                                        "superuser",
+                                        login,
+                                        "replication",
+                                        Map.of("username", "repl", "password", "secret")),
+                                "parameters",
+                                Map.of(
+                                        "unix_socket_directories",
+                                        folder.toString(),
+                                        "ssl",
+                                        "on",
+                                        "ssl_cert_file",
+                                        own.certificate().toString(),
+                                        "ssl_key_file",
+                                        own.key().toString())));
+        one.bootstrap();
+
+        one.section.put("parameters", Map.of("unix_socket_directories", folder.toString()));
+        change(one, Map.of());
+
+        assertThat(alarms(one, "configuration_rejected"))
+                .singleElement()
+                .asString()
+                .contains("its sslmode is require, but TLS is off");
+        assertThat(one.sql("SHOW ssl")).isEqualTo("on");
+    }
+}

@@ -1,0 +1,105 @@
+package io.tamada.pg.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.PostgresFacts;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.pg.ServerFixture;
+import io.tamada.pg.TestServer;
+import java.nio.file.Files;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// What a new agent learns from a data directory: whether it is a copy, and where it streamed from.
+@Tag("integration")
+class DataOriginsTest extends ServerFixture {
+
+    private static PostgresFacts afterRestart(TestServer server) {
+        server.restartAgent();
+        server.look();
+        return server.manager.facts();
+    }
+
+    private static void startAlone(TestServer server) {
+        server.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+    }
+
+    private static boolean upstreamServes(TestServer server) throws InterruptedException {
+        Upstream source = Objects.requireNonNull(afterRestart(server).lastUpstream());
+        return server.manager.isInService(source, server.soon());
+    }
+
+    @Test
+    void aCloneIsACopyUntilItHasCaughtUp() {
+        TestServer primary = server("primary");
+        TestServer standby = server("standby");
+        primary.bootstrap(standby);
+        assertThat(afterRestart(primary).copied()).isFalse();
+        assertThat(afterRestart(standby).copied()).isTrue();
+
+        standby.manager.caughtUp();
+
+        assertThat(afterRestart(standby).copied()).isFalse();
+    }
+
+    @Test
+    void aBackupThatWasRestoredByHandStaysACopyAfterItsFirstStart() throws Exception {
+        TestServer primary = server("primary");
+        TestServer standby = server("standby");
+        primary.bootstrap();
+        standby.succeed(new PostgresTask.Clone(primary.upstream(), false));
+        Files.delete(standby.data().resolve("tamada.copied"));
+        assertThat(afterRestart(standby).copied()).isTrue();
+
+        startAlone(standby);
+
+        assertThat(standby.data().resolve("backup_label")).doesNotExist();
+        assertThat(afterRestart(standby).copied()).isTrue();
+    }
+
+    @Test
+    void theUpstreamIsKnownAfterAStartWithoutOne() throws Exception {
+        TestServer primary = server("primary");
+        TestServer standby = server("standby");
+        primary.bootstrap(standby);
+        standby.succeed(FAST);
+        assertThat(upstreamServes(standby)).isTrue();
+        startAlone(standby);
+        assertThat(upstreamServes(standby)).isTrue();
+
+        primary.succeed(FAST);
+
+        assertThat(upstreamServes(standby)).isFalse();
+    }
+
+    @Test
+    void aStandbyIsInServiceOnlyWhileItReceivesWal() throws Exception {
+        TestServer primary = server("primary");
+        TestServer relay = server("relay");
+        TestServer standby = server("standby");
+        primary.bootstrap(relay);
+        standby.cloneAndStart(relay);
+        assertThat(upstreamServes(standby)).isTrue();
+
+        relay.succeed(FAST);
+        startAlone(relay);
+
+        assertThat(upstreamServes(standby)).isFalse();
+    }
+
+    @Test
+    void aCopyUnderAnotherNameHasNoUpstream() {
+        TestServer primary = server("primary");
+        TestServer standby = server("standby");
+        primary.bootstrap(standby);
+        standby.succeed(FAST);
+        assertThat(afterRestart(standby).lastUpstream()).isNotNull();
+
+        TestServer copy = server("copy", Map.of("data_dir", standby.data().toString()));
+
+        assertThat(afterRestart(copy).lastUpstream()).isNull();
+    }
+}

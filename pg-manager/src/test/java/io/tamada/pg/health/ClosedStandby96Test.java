@@ -1,0 +1,14 @@
+package io.tamada.pg.health;
+
+import io.tamada.pg.UnpackedServer;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/// The same on the oldest supported version.
+@Tag("full")
+class ClosedStandby96Test extends ClosedStandbyTest {
+    @Override
+    protected Map<String, ?> version() {
+        return UnpackedServer.settingsWithSyncedBackup("9.6");
+    }
+}

@@ -1,0 +1,327 @@
+package io.tamada.pg.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.PostgresManager;
+import io.tamada.pg.ServerFixture;
+import io.tamada.pg.TestServer;
+import io.tamada.pg.UnpackedServer;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.Sql;
+import io.tamada.testkit.Certificates;
+import io.tamada.testkit.internal.ManualTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A running server differs from its configuration, although no order has failed.
+@Tag("integration")
+class ServerReadBackTest extends ServerFixture {
+
+    private final ManualTime time = new ManualTime();
+    private final ServerReadBack readBack = new ServerReadBack(new Background(time), List::of);
+
+    /// Returns the messages once exactly these codes are reported.
+    private String await(TestServer server, PostgresInstance instance, String... codes) {
+        server.await(
+                List.of(codes).toString(),
+                seen -> {
+                    time.advance(Duration.ofMinutes(1));
+                    readBack.update(instance, seen);
+                    return readBack.problems().stream()
+                            .map(problem -> problem.code().id())
+                            .toList()
+                            .equals(List.of(codes));
+                });
+        return readBack.problems().stream().map(Problem::message).toList().toString();
+    }
+
+    private static String append(Path file, String lines) throws IOException {
+        String before = Files.readString(file);
+        Files.writeString(file, lines, StandardOpenOption.APPEND);
+        return before;
+    }
+
+    @Test
+    void theTrustRulesOfInitdbAreReportedUnlessTheUserHasNamedThem() throws IOException {
+        TestServer server = server("one");
+        server.section.remove("pg_hba");
+        server.bootstrapSection.put("initdb", List.of("auth=trust"));
+        server.restartAgent();
+        server.bootstrap();
+        PostgresInstance named = server.site();
+        String rules = Files.readString(named.files.hba());
+
+        server.bootstrapSection.remove("initdb");
+        assertThat(await(server, server.site(), "local_users_trusted")).contains("pg_hba.conf");
+        assertThat(named.files.hba()).hasContent(rules);
+
+        await(server, named);
+    }
+
+    @Test
+    void whatIsWrittenButNotInEffectIsReportedWhileItLasts() throws IOException {
+        notInEffect(Map.of());
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {"10", "18", "19"})
+    void theSameOnOtherVersions(String major) throws IOException {
+        notInEffect(UnpackedServer.settings(major));
+    }
+
+    private void notInEffect(Map<String, ?> version) throws IOException {
+        TestServer server = server("one", version);
+        server.section.put(
+                "parameters", parameters(Map.of("work_mem", "8MB", "temp_buffers", "16MB")));
+        server.restartAgent();
+        server.bootstrap();
+        PostgresInstance instance = server.site();
+
+        // Neither the same value in another unit, nor a pending restart, nor an unusable hostssl
+        // line.
+        server.sql("ALTER SYSTEM SET temp_buffers = '16384kB'");
+        server.sql("ALTER SYSTEM SET max_files_per_process = 500");
+        server.sql("ALTER SYSTEM SET work_mem = '9MB'");
+        append(instance.files.hba(), "hostssl all all 10.0.0.0/8 md5\n");
+        server.sql("SELECT pg_reload_conf()");
+        assertThat(await(server, instance, "parameter_overridden"))
+                .contains("work_mem", "postgresql.auto.conf");
+        server.sql("ALTER SYSTEM RESET work_mem");
+        server.sql("SELECT pg_reload_conf()");
+
+        String rules = append(instance.files.hba(), "host all all 10.0.0.0/8 md6\n");
+        assertThat(await(server, instance, "access_rules_not_loaded"))
+                .contains("pg_hba.conf line 7", "md6");
+        Files.writeString(instance.files.hba(), rules);
+        await(server, instance);
+
+        append(instance.files.hba(), "host all all all ident map=two hush\n");
+        assertThat(await(server, instance, "access_rules_not_loaded"))
+                .contains("pg_hba.conf line 7")
+                .doesNotContain("hush");
+        Files.writeString(instance.files.hba(), rules);
+
+        Path base = server.data().resolve("postgresql.base.conf");
+        String valid = append(base, "enable_sort = 'unterminated\n");
+        assertThat(await(server, instance, "configuration_file_invalid"))
+                .contains("postgresql.base.conf line", "syntax error");
+        Files.writeString(base, valid);
+        await(server, instance);
+        instance.sql.close();
+    }
+
+    @Test
+    @Tag("full")
+    void aStandbyThatFindsNoFreeWalSenderIsReportedOnThePrimary() throws Exception {
+        TestServer server =
+                server("one", Map.of("parameters", parameters(Map.of("max_wal_senders", 3))));
+        server.bootstrap();
+        server.sql("SELECT pg_create_physical_replication_slot('two')");
+        PostgresInstance instance = server.site();
+        Sql.Target sender =
+                instance.target(
+                                instance.localAddress(false),
+                                instance.settings.replication,
+                                "postgres")
+                        .replicating(Sql.Replication.PHYSICAL);
+
+        try (Connection _ = Sql.open(sender);
+                Connection _ = Sql.open(sender);
+                Connection _ = Sql.open(sender)) {
+            assertThat(await(server, instance, "wal_senders_exhausted"))
+                    .contains("all 3", "max_wal_senders", "two");
+        }
+        await(server, instance);
+        instance.sql.close();
+    }
+
+    @Test
+    @Tag("full")
+    void theOldestVersionIsReadBackToo() {
+        TestServer server = server("one", UnpackedServer.settings("9.6"));
+        server.bootstrap();
+        server.sql("ALTER SYSTEM SET wal_keep_segments = 77");
+        server.sql("SELECT pg_reload_conf()");
+        PostgresInstance instance = server.site();
+
+        assertThat(await(server, instance, "parameter_overridden")).contains("wal_keep_segments");
+        instance.sql.close();
+    }
+
+    private void awaitAsynchronous(TestServer server, PostgresInstance instance, String... scopes) {
+        server.await(
+                "asynchronous commit for " + List.of(scopes),
+                seen -> {
+                    time.advance(Duration.ofMinutes(1));
+                    readBack.update(instance, seen);
+                    return List.of(scopes)
+                            .equals(readBack.observations(false).get("asynchronous_commit"));
+                });
+    }
+
+    private static void set(TestServer server, String assignment) {
+        server.sql("ALTER SYSTEM SET " + assignment);
+        server.sql("SELECT pg_reload_conf()");
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {"9.6", "18"})
+    void whatHoldsWalOrCommitsIsReported(String major) throws Exception {
+        TestServer server = server("one", UnpackedServer.settings(major));
+        server.section.put("parameters", parameters(Map.of("archive_mode", "on", "fsync", false)));
+        server.restartAgent();
+        server.bootstrap();
+        PostgresInstance instance = server.site();
+        set(server, "archive_command = 'false'");
+        server.sql("SELECT pg_create_physical_replication_slot('forgotten', true)");
+        for (int i = 0; i < 66; i++) {
+            server.sql("SELECT txid_current(), pg_switch_wal()");
+        }
+        assertThat(await(server, instance, "archiving_failed", "slot_retains_wal"))
+                .contains("fails at 0000", "forgotten");
+        awaitAsynchronous(server, instance);
+        assertThat(server.manager.facts().asynchronousDefaults()).isFalse();
+        set(server, "archive_command = 'true'");
+        server.sql("SELECT pg_drop_replication_slot('forgotten')");
+        server.sql("ALTER ROLE repl SET synchronous_commit = off");
+        set(server, "synchronous_standby_names = 'node2'");
+        assertThat(await(server, instance, "commits_blocked")).contains("node2");
+        // Commits wait only after the checkpointer has seen the setting.
+        server.sql("CHECKPOINT");
+        Thread commit =
+                Thread.ofVirtual()
+                        .start(() ->
+                                server.sql("SET track_activities = off; CREATE TABLE public.t ()"));
+        if (!major.equals("9.6")) {
+            await(server, instance, "commits_blocked", "commits_waiting");
+        }
+        awaitAsynchronous(server, instance, "a role");
+        assertThat(server.manager.facts().asynchronousDefaults()).isTrue();
+        set(server, "synchronous_standby_names = ''");
+        commit.join();
+        await(server, instance);
+        instance.sql.close();
+    }
+
+    @Test
+    @Tag("full")
+    void aCertificateIsReportedUntilItsSuccessorIsServed() throws Exception {
+        Certificates authority =
+                Certificates.authority(Files.createDirectory(folder.resolve("tls")));
+        Path pem = Files.copy(authority.signExpired("old").both(), folder.resolve("server.pem"));
+        Files.setPosixFilePermissions(pem, DurableFiles.OWNER_ONLY);
+        TestServer server =
+                server(
+                        "one",
+                        Map.of(
+                                "parameters",
+                                parameters(
+                                        Map.of(
+                                                "ssl",
+                                                "on",
+                                                "ssl_cert_file",
+                                                pem.toString(),
+                                                "ssl_key_file",
+                                                pem.toString()))));
+        server.bootstrap();
+        Files.writeString(pem, Files.readString(authority.sign("new", "127.0.0.1").both()));
+        server.await(
+                "the alarm",
+                _ -> server.problems().toString().contains("PostgreSQL presents expired"));
+        server.sql("SELECT pg_reload_conf()");
+        server.await("its end", _ -> server.problems().isEmpty());
+
+        // The successor is valid for ten days.
+        time.setWall(Instant.now().plus(Duration.ofDays(9).plusHours(6)));
+        PostgresInstance instance = server.site();
+        assertThat(await(server, instance, "certificate_expiring"))
+                .contains("PostgreSQL presents expires at");
+        instance.sql.close();
+    }
+
+    @Test
+    @Tag("full")
+    void aStreamThatCouldNotBeOpenedAgainIsReported() {
+        TestServer primary = server("one");
+        TestServer standby = server("two");
+        primary.bootstrap(standby);
+        primary.sql("ALTER ROLE repl PASSWORD 'another'");
+        PostgresInstance instance = standby.site();
+        assertThat(await(standby, instance, "replication_login_refused")).contains("28P01");
+        instance.sql.close();
+    }
+
+    @Test
+    void aRefusedLoginIsNotRepeatedWithEveryCheck() throws IOException {
+        TestServer primary = server("one");
+        TestServer standby = server("two");
+        primary.bootstrap(standby);
+        primary.sql("ALTER ROLE repl PASSWORD 'another'");
+        PostgresInstance instance = standby.site();
+        long end = time.nanos() + Duration.ofSeconds(90).toNanos();
+        standby.await(
+                "90 s",
+                seen -> {
+                    time.advance(Duration.ofSeconds(2));
+                    readBack.update(instance, seen);
+                    return time.nanos() > end && !readBack.problems().isEmpty();
+                });
+
+        assertThat(Files.readAllLines(primary.site().serverLog()))
+                .filteredOn(line -> line.contains("password authentication failed"))
+                .hasSizeBetween(1, 3);
+        instance.sql.close();
+    }
+
+    @Test
+    void aNewPrimaryKnowsAtOnceWhetherCommitsAreSynchronous() {
+        TestServer server = server("one");
+        server.bootstrap();
+        var _ = server.primary();
+
+        assertThat(server.manager.observations()).containsEntry("asynchronous_commit", List.of());
+    }
+
+    @Test
+    void aCheckThatCannotRunIsNotTakenForAGoodResult() {
+        TestServer server = server("one");
+        server.bootstrap();
+        server.sql("ALTER FUNCTION pg_size_bytes RENAME TO hidden");
+        PostgresInstance instance = server.site();
+        assertThat(await(server, instance, "check_failed")).contains("slot_retains_wal");
+        assertThat(readBack.observations(false).toString())
+                .contains("archiving_failed")
+                .doesNotContain("slot_retains_wal");
+        instance.sql.close();
+    }
+
+    @Test
+    void aReloadBringsTheNextLoginForward() throws IOException {
+        TestServer server = server("one");
+        server.bootstrap();
+        server.manager.close();
+        server.manager = new PostgresManager(server.settings(), time);
+        var _ = server.primary();
+        Files.writeString(server.site().files.hba(), "host all all all reject\n");
+        server.sql("SELECT pg_reload_conf()");
+        time.advance(Duration.ofSeconds(3));
+        server.awaitConnections(ServerHealth.Cause.LOGIN_REFUSED);
+    }
+}

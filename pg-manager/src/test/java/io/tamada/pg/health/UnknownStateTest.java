@@ -1,0 +1,100 @@
+package io.tamada.pg.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.ServerHealth.Cause;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.pg.Scripts;
+import io.tamada.pg.ServerFixture;
+import io.tamada.pg.TestServer;
+import io.tamada.pg.UnpackedServer;
+import io.tamada.pg.health.FailedConnection.Ending;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A reading is a value, proves damage, or is unknown.
+@Tag("integration")
+class UnknownStateTest extends ServerFixture {
+
+    private TestServer stoppedWith(String script) {
+        Path program =
+                Scripts.write(
+                        folder,
+                        "controldata",
+                        "%s\nexec %s/pg_controldata \"$@\""
+                                .formatted(script, UnpackedServer.ofThisMachine()));
+        TestServer one = server("one");
+        one.bootstrap();
+        one.succeed(FAST);
+        one.section.put("bin_name", Map.of("pg_controldata", program.toString()));
+        one.restartAgent();
+        return one;
+    }
+
+    @Test
+    void aControlFileThatTakesLongerThanAProbeIsReadByALaterOne() throws IOException {
+        Path go = folder.resolve("go");
+        Path runs = folder.resolve("runs");
+        TestServer one =
+                stoppedWith("echo >>%s; until test -e %s; do sleep 0.05; done".formatted(runs, go));
+
+        assertThat(one.look().control()).isNull();
+        assertThat(one.look().control()).isNull();
+        assertThat(one.manager.facts().hostFault()).isNotNull();
+        Files.createFile(go);
+
+        assertThat(one.stopped().control()).isNotNull();
+        assertThat(one.manager.facts().hostFault()).isNull();
+        assertThat(lines(runs)).hasSize(1);
+    }
+
+    @Test
+    void onlyTheBytesOfAControlFileProveDamage() throws IOException {
+        TestServer one = stoppedWith("exit 1");
+        assertThat(one.look().control()).isNull();
+        assertThat(one.manager.facts().hostFault()).isNotNull();
+
+        Files.write(one.data().resolve("global/pg_control"), new byte[100]);
+
+        one.await(
+                "damage",
+                seen ->
+                        seen instanceof LocalPostgres.Stopped
+                                && one.manager.facts().hostFault() == null);
+    }
+
+    /// A directory that takes no new file stands for the full disk.
+    @Test
+    void aFormerPrimaryFollowsAlthoughItsPasswordFileCannotBeReplaced() throws IOException {
+        Path full = Files.createDirectory(folder.resolve("full"));
+        TestServer one = server("one", Map.of("pgpass", full.resolve("pgpass").toString()));
+        TestServer two = server("two");
+        one.bootstrap(two);
+        one.succeed(FAST);
+        two.sql("SELECT pg_promote()");
+        two.sql("SELECT pg_create_physical_replication_slot('one')");
+        Files.setPosixFilePermissions(full, PosixFilePermissions.fromString("r-x------"));
+
+        one.succeed(new PostgresTask.StartStandby(two.upstream(), false, TestServer.PATIENCE));
+
+        one.awaitStreaming();
+    }
+
+    @Test
+    void aLoginThatTimesOutIsNotARefusal() {
+        var authenticating = new FailedConnection.Since(true, false, false, true);
+
+        assertThat(new FailedConnection(Ending.UNANSWERED, false, authenticating).cause(false))
+                .isEqualTo(Cause.MONITORING_FAILS);
+        assertThat(new FailedConnection(Ending.of("57014"), false, authenticating).cause(false))
+                .isEqualTo(Cause.MONITORING_FAILS);
+        assertThat(new FailedConnection(Ending.of("28P01"), false, authenticating).cause(false))
+                .isEqualTo(Cause.LOGIN_REFUSED);
+    }
+}

@@ -1,0 +1,131 @@
+package io.tamada.pg.os;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.testkit.internal.ManualTime;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class BackgroundTest {
+    private final ManualTime time = new ManualTime();
+    private final Background background = new Background(time);
+    private final Job job = background.job("check");
+    private final AtomicInteger runs = new AtomicInteger();
+
+    private void awaitIdle() throws InterruptedException {
+        assertThat(job.awaitIdle(Deadline.after(new SystemTime(), Duration.ofMinutes(1)))).isTrue();
+    }
+
+    private void poll(Duration interval, boolean fails) throws InterruptedException {
+        job.poll(
+                interval,
+                () -> {
+                    runs.incrementAndGet();
+                    if (fails) {
+                        throw new IllegalStateException("a defect");
+                    }
+                });
+        awaitIdle();
+    }
+
+    @Test
+    void workThatGetsNoThreadIsKeptAndFailsNoCycle() throws InterruptedException {
+        Queue<Thread> spare = new ArrayDeque<>();
+        spare.add(
+                new Thread() {
+                    @Override
+                    public void start() {
+                        throw new OutOfMemoryError("unable to create native thread");
+                    }
+                });
+        Job limited =
+                new Job("check", body -> spare.isEmpty() ? new Thread(body) : spare.remove(), time);
+        limited.request(runs::incrementAndGet);
+        assertThat(limited.isRunning()).isFalse();
+        limited.startPending();
+        assertThat(limited.awaitIdle(Deadline.after(new SystemTime(), Duration.ofMinutes(1))))
+                .isTrue();
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void closingEndsThePauseBetweenTwoRuns() throws InterruptedException {
+        CountDownLatch ran = new CountDownLatch(1);
+        job.repeat(() -> {
+            ran.countDown();
+            return Duration.ofDays(1);
+        });
+        ran.await();
+        background.close();
+        awaitIdle();
+    }
+
+    @Test
+    void workRunsOnlyWhenItIsDue() throws InterruptedException {
+        poll(Duration.ofSeconds(30), false);
+        poll(Duration.ofSeconds(30), false);
+        assertThat(runs).hasValue(1);
+
+        time.advance(Duration.ofSeconds(30));
+        poll(Duration.ofSeconds(30), false);
+        assertThat(runs).hasValue(2);
+    }
+
+    @Test
+    void aCheckThatKeepsFailingBacksOffAndRaisesAnAlarmUntilItSucceeds()
+            throws InterruptedException {
+        for (int second = 0; second < 6; second++) {
+            poll(Duration.ZERO, true);
+            time.advance(Duration.ofSeconds(1));
+        }
+        assertThat(runs).hasValue(3);
+        assertThat(background.problems())
+                .singleElement()
+                .satisfies(problem -> {
+                    assertThat(problem.code().id()).isEqualTo("check_failed");
+                    assertThat(problem.message()).contains("check", "a defect");
+                });
+
+        time.advance(Duration.ofSeconds(1));
+        poll(Duration.ZERO, false);
+        assertThat(background.problems()).isEmpty();
+    }
+
+    @Test
+    void aLoopSurvivesAnUncheckedException() throws InterruptedException {
+        job.repeat(() -> {
+            if (runs.incrementAndGet() == 1) {
+                throw new IllegalStateException("a defect");
+            }
+            return runs.get() < 3 ? Duration.ZERO : null;
+        });
+        awaitIdle();
+        assertThat(runs).hasValue(3);
+    }
+
+    @Test
+    void onlyTheNewestRequestFollowsTheRunInProgress() throws InterruptedException {
+        List<String> done = new CopyOnWriteArrayList<>();
+        CountDownLatch begun = new CountDownLatch(1);
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        job.request(() -> {
+            begun.countDown();
+            mayEnd.await();
+            done.add("first");
+        });
+        begun.await();
+        job.request(() -> done.add("second"));
+        job.request(() -> done.add("third"));
+        mayEnd.countDown();
+        awaitIdle();
+        assertThat(done).containsExactly("first", "third");
+    }
+}

@@ -1,0 +1,192 @@
+package io.tamada.pg.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.SlotPlan;
+import io.tamada.pg.ServerFixture;
+import io.tamada.pg.TestServer;
+import io.tamada.pg.UnpackedServer;
+import io.tamada.pg.guard.Leases;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A declared slot has the option `failover`, with which PostgreSQL may synchronize it.
+@Tag("integration")
+@Tag("full")
+class FailoverSlotTest extends ServerFixture {
+
+    private static final String SLOT = " FROM pg_replication_slots WHERE slot_name = 'feed'";
+    private static final String PENDING =
+            "SELECT count(*) FROM pg_logical_slot_peek_changes('feed', null, null) WHERE data ~ 'INSERT'";
+
+    private TestServer member(String name, String version, boolean synchronizes) {
+        return server(
+                name,
+                Map.of(
+                        "bin_dir",
+                        Objects.requireNonNull(UnpackedServer.settings(version).get("bin_dir")),
+                        "parameters",
+                        parameters(
+                                Map.of(
+                                        "wal_level",
+                                        "logical",
+                                        "hot_standby_feedback",
+                                        true,
+                                        "sync_replication_slots",
+                                        synchronizes))));
+    }
+
+    private static void createSlot(TestServer leader, boolean failover) {
+        leader.sql("CREATE TABLE IF NOT EXISTS public.t (i int)");
+        leader.sql(
+                "SELECT pg_create_logical_replication_slot('feed', 'test_decoding', failover => %s)"
+                        .formatted(failover));
+    }
+
+    private static void copy(TestServer standby, TestServer leader) {
+        standby.succeed(new PostgresTask.CopyLogicalSlots(leader.upstream(), Set.of("feed")));
+        standby.awaitStreaming();
+    }
+
+    private static void sync(TestServer standby, Lsn published) {
+        var feed = new SlotDefinition.Logical("postgres", "test_decoding", null);
+        standby.apply(
+                new PostgresOrder.SyncSlots(
+                        new SlotPlan(
+                                Map.of("feed", new SlotPlan.Wanted(feed, published, false)),
+                                List.of(),
+                                false,
+                                true)));
+    }
+
+    private static void switchOver(TestServer from, TestServer to) {
+        from.succeed(FAST);
+        to.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        to.sql("SELECT pg_create_physical_replication_slot('%s', true)".formatted(from.name));
+        from.succeed(new PostgresTask.StartStandby(to.upstream(), false, TestServer.PATIENCE));
+        from.awaitStreaming(Timeline.of(2));
+    }
+
+    private static void assertThatItAdvances(TestServer standby, TestServer leader) {
+        leader.sql("SELECT txid_current()");
+        Lsn now = Lsn.parse(leader.sql("SELECT pg_current_wal_flush_lsn()"));
+        standby.await(
+                "the advance",
+                _ -> {
+                    sync(standby, now);
+                    return standby.sql("SELECT confirmed_flush_lsn >= '" + now + "'" + SLOT)
+                            .equals("t");
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"17", "19"})
+    void theAgentsCarryItIfPostgresDoesNot(String version) {
+        TestServer one = member("one", version, false);
+        TestServer two = member("two", version, false);
+        one.bootstrap(two);
+        createSlot(one, true);
+        copy(two, one);
+        assertThatItAdvances(two, one);
+        one.sql("INSERT INTO public.t SELECT generate_series(1, 100)");
+
+        switchOver(one, two);
+
+        assertThat(two.sql(PENDING)).isEqualTo("100");
+        assertThatItAdvances(one, two);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"17", "19"})
+    void aSlotThatPostgresHadSynchronizedCanBeCarriedOn(String version) {
+        TestServer one = member("one", version, false);
+        TestServer two = member("two", version, true);
+        one.bootstrap(two);
+        createSlot(one, true);
+        TestServer.awaitTrue(
+                "the synchronization",
+                () -> {
+                    one.sql(
+                            "SELECT pg_log_standby_snapshot(), pg_replication_slot_advance('feed', pg_current_wal_lsn())");
+                    return two.sql("SELECT synced AND NOT temporary" + SLOT).equals("t");
+                });
+        switchOver(one, two);
+        one.sql("SELECT pg_drop_replication_slot('feed')");
+
+        copy(one, two);
+
+        assertThatItAdvances(one, two);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"17", "19"})
+    void aSlotThatPostgresFailsToSynchronizeIsReportedAndItsOnlyCopyIsKept(String version)
+            throws InterruptedException {
+        TestServer one = member("one", version, true);
+        TestServer two = member("two", version, true);
+        one.bootstrap(two);
+        two.sql("ALTER SYSTEM SET hot_standby_feedback = off");
+        two.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
+        two.awaitStreaming();
+        createSlot(one, true);
+
+        assertThat(two.manager.checkSlotCopy(one.upstream(), Set.of("feed"), two.soon()))
+                .isInstanceOfSatisfying(
+                        OrderResult.Failed.class,
+                        failed -> assertThat(failed.problem()).contains("sync_replication_slots"));
+
+        switchOver(one, two);
+        sync(one, Lsn.ZERO);
+        assertThat(one.sql("SELECT count(*)" + SLOT)).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"17", "19"})
+    void aCopyWithOtherOptionsThanTheLeadersSlotIsDroppedExceptInAPause(String version) {
+        TestServer one = member("one", version, false);
+        TestServer two = member("two", version, false);
+        one.bootstrap(two);
+        Map<String, ?> slots =
+                Map.of(
+                        "feed",
+                        Map.of(
+                                "type",
+                                "logical",
+                                "database",
+                                "postgres",
+                                "plugin",
+                                "test_decoding"));
+        two.configure(Map.of("slots", slots, "pause", true));
+        createSlot(one, false);
+        copy(two, one);
+        // Keeps the catalog rows that the copy needs.
+        one.sql("SELECT pg_copy_logical_replication_slot('feed', 'other')");
+        one.sql("SELECT pg_drop_replication_slot('feed')");
+        createSlot(one, true);
+        two.await(
+                "the proof",
+                _ -> {
+                    two.apply(new PostgresOrder.ProveSlots(one.upstream(), "two"));
+                    return !Objects.requireNonNull(two.standby().server().slots().get("feed"))
+                            .unproven();
+                });
+
+        // This takes longer than a comparison.
+        member("three", version, false).cloneAndStart(one);
+        assertThat(two.standby().server().slots()).containsKey("feed");
+
+        two.configure(Map.of("slots", slots));
+        two.await("the drop", _ -> two.standby().server().slots().isEmpty());
+    }
+}

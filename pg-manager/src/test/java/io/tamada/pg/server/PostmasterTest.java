@@ -1,0 +1,121 @@
+package io.tamada.pg.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.pg.TestServer;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.Signal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Which processes of a data directory without a pid file are left alone, and which aren't.
+class PostmasterTest {
+
+    @TempDir Path folder;
+    private final List<Process> running = new ArrayList<>();
+    private Path program;
+    private Path data;
+
+    @BeforeEach
+    void makeProgram() throws IOException {
+        data = Files.createDirectory(folder.resolve("data"));
+        program = Files.copy(Path.of("/bin/sleep").toRealPath(), folder.resolve("postgres-test"));
+    }
+
+    @AfterEach
+    void endAll() {
+        running.forEach(Process::destroyForcibly);
+    }
+
+    private OsProcess start() throws IOException {
+        return start(program, data);
+    }
+
+    private OsProcess start(Path what, Path where) throws IOException {
+        Process process =
+                new ProcessBuilder(what.toString(), "600").directory(where.toFile()).start();
+        running.add(process);
+        return Objects.requireNonNull(OsProcess.of(process.pid()));
+    }
+
+    private Postmaster postmaster() {
+        return new Postmaster(new DataDirectory(data), "postgres-test");
+    }
+
+    @Test
+    void whatADeadServerHasLeftIsEnded() throws IOException {
+        OsProcess session = start();
+        assertThat(postmaster().killOrphans()).isTrue();
+        assertThat(session.isAlive()).isFalse();
+    }
+
+    @Test
+    void whatHasJustBeenStartedIsNoOrphan() throws IOException {
+        Postmaster postmaster = postmaster();
+        OsProcess server = Objects.requireNonNull(postmaster.launch(this::start));
+        assertThat(postmaster.killOrphans()).isTrue();
+        assertThat(server.isAlive()).isTrue();
+    }
+
+    @Test
+    void aServerThatWasStartedAndDiedLeavesOrphansToo() throws IOException {
+        Postmaster postmaster = postmaster();
+        OsProcess server = Objects.requireNonNull(postmaster.launch(this::start));
+        OsProcess session = start();
+        assertThat(server.signal(Signal.KILL)).isTrue();
+        TestServer.awaitTrue("its end", () -> !server.isAlive());
+        assertThat(postmaster.killOrphans()).isTrue();
+        assertThat(session.isAlive()).isFalse();
+    }
+
+    @Test
+    void whatIsAboutToBecomeTheServerIsFencedToo() throws IOException {
+        Postmaster postmaster = postmaster();
+        OsProcess shell =
+                Objects.requireNonNull(postmaster.launch(() -> start(Path.of("/bin/sleep"), data)));
+        assertThat(postmaster.fence(Duration.ZERO)).isTrue();
+        assertThat(shell.isAlive()).isFalse();
+    }
+
+    @Test
+    void theNameOfTheProgramMayBeLongOrThatOfAScript() throws IOException {
+        Path server = Files.copy(program, folder.resolve("postgres"));
+        Path other = Files.copy(program, folder.resolve("postgres-of-another-make"));
+        Path wrapped = Files.copy(program, folder.resolve(".postgres-wrapped"));
+        List<OsProcess> sessions =
+                List.of(start(server, data), start(other, data), start(wrapped, data));
+        Postmaster postmaster =
+                new Postmaster(new DataDirectory(data), other.getFileName().toString());
+        assertThat(postmaster.killOrphans()).isTrue();
+        assertThat(sessions).noneMatch(OsProcess::isAlive);
+    }
+
+    @Test
+    void theServerWhoseDataWasCopiedWhileItRanIsLeftAlone() throws IOException {
+        Path original = Files.createDirectory(folder.resolve("original"));
+        OsProcess server = start(program, original);
+        Instant began =
+                ProcessHandle.of(server.pid()).flatMap(h -> h.info().startInstant()).orElseThrow();
+        for (Path directory : List.of(original, data)) {
+            Files.writeString(
+                    directory.resolve("postmaster.pid"),
+                    "%d\n%s\n%d\n".formatted(server.pid(), original, began.getEpochSecond()));
+        }
+
+        assertThat(new Postmaster(new DataDirectory(original), "postgres-test").find()).isNotNull();
+        assertThat(postmaster().find()).isNull();
+        assertThat(postmaster().fence(Duration.ZERO)).isTrue();
+        assertThat(server.isAlive()).isTrue();
+    }
+}

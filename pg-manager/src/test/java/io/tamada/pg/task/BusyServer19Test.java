@@ -1,0 +1,14 @@
+package io.tamada.pg.task;
+
+import io.tamada.pg.UnpackedServer;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/// The same on the newest supported version.
+@Tag("full")
+class BusyServer19Test extends BusyServerTest {
+    @Override
+    protected Map<String, ?> version() {
+        return UnpackedServer.settings("19");
+    }
+}

@@ -1,0 +1,14 @@
+package io.tamada.pg.task;
+
+import io.tamada.pg.UnpackedServer;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/// The same on the oldest version that shows these waits.
+@Tag("full")
+class ReplayBlockers13Test extends ReplayBlockersTest {
+    @Override
+    protected Map<String, ?> version() {
+        return UnpackedServer.settings("13");
+    }
+}
