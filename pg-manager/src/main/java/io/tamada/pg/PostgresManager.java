@@ -54,7 +54,6 @@ import io.tamada.pg.health.StorageProbe;
 import io.tamada.pg.health.WalSpace;
 import io.tamada.pg.hooks.Callbacks;
 import io.tamada.pg.hooks.RoleCallbacks;
-import io.tamada.pg.login.TemporaryLogin;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.Job;
@@ -70,7 +69,7 @@ import io.tamada.pg.rewind.DivergedWal;
 import io.tamada.pg.rewind.DivergenceCheck;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.OrphanedProcesses;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.PublishedAddress;
 import io.tamada.pg.server.ServerLog;
@@ -146,7 +145,7 @@ public final class PostgresManager implements PostgresControl {
     private final HealthWatch health;
     private final ServerReadBack readBack;
     private final IdleSlots idleSlots = new IdleSlots();
-    private final PublishedAddress address = new PublishedAddress();
+    private final PublishedAddress address;
     private final PromotionCheckpoint checkpoint;
     private final Configuration configuration;
     private final ReplicationSource source;
@@ -170,6 +169,7 @@ public final class PostgresManager implements PostgresControl {
     private final PromotionArchive promotionArchive;
     private final Set<String> firstLocation;
     private volatile PostgresInstance instance;
+    private volatile ServerSettings current;
     private volatile ServerSettings local;
 
     private volatile boolean isPrimary;
@@ -215,7 +215,9 @@ public final class PostgresManager implements PostgresControl {
         flushes = background.job("copy-mark");
         replayRelease = new ReplayRelease(background);
         firstLocation = DataLocation.of(settings.dataDir);
-        instance = new PostgresInstance(settings, runner, session);
+        current = settings;
+        instance = new PostgresInstance(() -> current, runner, session);
+        address = new PublishedAddress(instance.data, instance.postmaster);
         storage =
                 new StorageProbe(
                         background,
@@ -274,9 +276,9 @@ public final class PostgresManager implements PostgresControl {
 
     private Connection openSession(Sql.Replication kind) throws SQLException {
         PostgresInstance now = instance;
-        Sql.Target target = now.local().replicating(kind);
+        Sql.Target target = now.logins.local().replicating(kind);
         return memory.creation.isBootstrapping()
-                ? TemporaryLogin.open(now, target)
+                ? now.logins.openRestored(target)
                 : Sql.open(target);
     }
 
@@ -290,7 +292,7 @@ public final class PostgresManager implements PostgresControl {
     /// Periodic file maintenance. Runs on the thread of the storage probe.
     private void maintainFiles() throws InterruptedException {
         PostgresInstance now = instance;
-        ServerLog.bound(now.serverLog());
+        ServerLog.bound(ServerLog.file(now.settings, now.data));
         lineage.save(now);
         memory.hostFaults.checkPrograms(runner);
         configuration.recheck(now);
@@ -320,7 +322,8 @@ public final class PostgresManager implements PostgresControl {
                             + settings.dataDir
                             + " while the agent is running");
         }
-        instance = instance.with(settings);
+        current = settings;
+        instance = instance.following(settings);
     }
 
     /// Forces a server reload at the next [PostgresOrder.Configure], even if no setting has
@@ -375,7 +378,7 @@ public final class PostgresManager implements PostgresControl {
         if (ServerRecord.isRunning(now.data.root())) {
             return null;
         }
-        String obstacle = now.obstacle();
+        String obstacle = now.programs.obstacle();
         if (obstacle == null) {
             obstacle = now.unwritable();
         }
@@ -386,7 +389,7 @@ public final class PostgresManager implements PostgresControl {
     /// that a host or port at which the running server does not listen yet is withheld until its
     /// restart.
     public String connUrl(PostgresSettings settings) {
-        return settings.server().connUrl(address.of(instance, settings.server()));
+        return settings.server().connUrl(address.of(settings.server()));
     }
 
     /// Archives the WAL that this member wrote as a primary and has not delivered yet. Call it
@@ -401,7 +404,7 @@ public final class PostgresManager implements PostgresControl {
     ///
     /// @param timeout how long to wait for each response
     public Connection connect(String database, Duration timeout) throws SQLException {
-        return Sql.open(instance.local().into(database).withTimeout(timeout));
+        return Sql.open(instance.logins.local().into(database).withTimeout(timeout));
     }
 
     @Override
@@ -515,7 +518,7 @@ public final class PostgresManager implements PostgresControl {
             case RECOVERY -> DataFacts.Interrupted.BOOTSTRAP;
             // A rewind started by a killed agent may still finish.
             case REWIND ->
-                    OrphanedProcesses.on(now) == null
+                    now.orphans.on() == null
                             ? DataFacts.Interrupted.REWIND
                             : DataFacts.Interrupted.NOTHING;
         };
@@ -707,7 +710,7 @@ public final class PostgresManager implements PostgresControl {
                 // A start as a standby erases the evidence that the server was promoted.
                 origin.flush(now);
             }
-            String stranger = SourceCheck.stranger(now, task, memory.creation.cluster());
+            String stranger = now.sources.stranger(task, memory.creation.cluster());
             TaskResult result =
                     stranger == null
                             ? tasks.run(now, task, progress)

@@ -115,7 +115,7 @@ public final class PostgresSettings {
     /// Whether the data directory holds a bootstrap that has not finished. Its [#DYNAMIC_COPY] may
     /// then be that of another cluster's backup.
     public boolean hasUnfinishedBootstrap() {
-        Intent.Kind kind = new IntentFile(new DataDirectory(server.dataDir), server.pgpass).kind();
+        Intent.Kind kind = new IntentFile(new DataDirectory(server.dataDir), () -> server).kind();
         return kind == Intent.Kind.BOOTSTRAP || kind == Intent.Kind.RECOVERY;
     }
 }

@@ -29,7 +29,7 @@ import io.tamada.pg.rewind.DivergedWal;
 import io.tamada.pg.rewind.Rewind;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.OrphanedProcesses;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Binaries;
@@ -180,8 +180,8 @@ final class Tasks {
     /// @return why the task must not begin; null if it may
     private static @Nullable String endOrphans(PostgresInstance instance)
             throws InterruptedException {
-        OrphanedProcesses.end(instance);
-        return OrphanedProcesses.on(instance);
+        instance.orphans.end();
+        return instance.orphans.on();
     }
 
     private static @Nullable Problem rewindAlarm(PostgresInstance instance, TaskResult result) {
@@ -288,7 +288,7 @@ final class Tasks {
             throws InterruptedException {
         // A restart for another upstream is the policy's, and does not depend on a trial.
         boolean runs = instance.postmaster.find() != null;
-        String obstacle = runs ? instance.unstartable() : null;
+        String obstacle = runs ? instance.programs.unstartable() : null;
         if (runs && obstacle == null) {
             obstacle =
                     upstream == null
@@ -432,7 +432,7 @@ final class Tasks {
             TaskProgress progress,
             long fence)
             throws InterruptedException {
-        String obstacle = instance.unstartable();
+        String obstacle = instance.programs.unstartable();
         obstacle = obstacle != null ? obstacle : configuration.restartObstacle(instance);
         if (obstacle != null) {
             return refused(obstacle);

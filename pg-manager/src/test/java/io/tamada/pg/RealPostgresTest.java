@@ -22,7 +22,7 @@ import io.tamada.pg.guard.Leases;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Parameters;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -578,7 +578,7 @@ class RealPostgresTest extends ServerFixture {
                 Parameters.of(
                         site.settings,
                         new Parameters.Circumstances(
-                                site.version(), MemberRole.PRIMARY, "\"two\"", false, null));
+                                site.programs.version(), MemberRole.PRIMARY, "\"two\"", false, null));
 
         List<String> problems = new ArrayList<>();
         Map<String, String> taken =

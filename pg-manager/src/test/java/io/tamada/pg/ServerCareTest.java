@@ -20,7 +20,7 @@ import io.tamada.pg.guard.Leases;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -211,9 +211,7 @@ class ServerCareTest extends ServerFixture {
         one.bootstrap();
         PostgresInstance site = one.site();
         try (ToolLogin login =
-                ToolLogin.to(
-                        site,
-                        site.localAddress(false),
+                site.logins.forTool(site.logins.localAddress(false),
                         one.serverSettings().replication,
                         "postgres")) {
             assertThat(login.conninfo()).doesNotContain("application_name=one");
@@ -301,7 +299,7 @@ class ServerCareTest extends ServerFixture {
         TestServer one = server("one", Map.of("use_unix_socket", true));
         one.bootstrap();
         assertThat(one.look()).isInstanceOf(LocalPostgres.Primary.class);
-        assertThat(one.site().local().address().host()).isEqualTo(folder.toString());
+        assertThat(one.site().logins.local().address().host()).isEqualTo(folder.toString());
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.tamada.pg;
 
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.server.ServerLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterSettings;
@@ -24,7 +26,7 @@ import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
@@ -130,11 +132,15 @@ public final class TestServer implements AutoCloseable {
                 "test", name, ConfigDocument.of(section), ConfigDocument.of(bootstrapSection));
     }
 
-    /// Its parts apart from the manager's, with a session of their own.
     public ServerSettings serverSettings() {
         return settings().server();
     }
 
+    public Path serverLog() {
+        return ServerLog.file(serverSettings(), new DataDirectory(serverSettings().dataDir));
+    }
+
+    /// Its parts apart from the manager's, with a session of their own.
     public PostgresInstance site() {
         return site(settings());
     }
@@ -142,15 +148,15 @@ public final class TestServer implements AutoCloseable {
     public static PostgresInstance site(PostgresSettings settings) {
         PostgresInstance unconnected =
                 new PostgresInstance(
-                        settings.server(),
+                        settings::server,
                         new CommandRunner(),
                         new KeptSession(_ -> {
                             throw new SQLException("not used");
                         }));
         return new PostgresInstance(
-                settings.server(),
+                settings::server,
                 unconnected.runner,
-                new KeptSession(kind -> Sql.open(unconnected.local().replicating(kind))));
+                new KeptSession(kind -> Sql.open(unconnected.logins.local().replicating(kind))));
     }
 
     /// A new manager over the same data, as after a restart of the agent.
@@ -348,7 +354,7 @@ public final class TestServer implements AutoCloseable {
     public Connection connect(Credentials as) throws SQLException {
         PostgresInstance site = site();
         return Sql.open(
-                site.target(site.localAddress(false), as, "postgres").withTimeout(PATIENCE));
+                site.logins.target(site.logins.localAddress(false), as, "postgres").withTimeout(PATIENCE));
     }
 
     public long postmasterPid() {

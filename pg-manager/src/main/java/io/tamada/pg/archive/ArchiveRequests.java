@@ -8,11 +8,10 @@ import io.tamada.pg.archive.RequestLimit.Need;
 import io.tamada.pg.config.file.RestoreGate;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.source.SourceCheck;
@@ -199,7 +198,7 @@ public final class ArchiveRequests {
                 RequestLimit.FIRST,
                 () -> {
                     try {
-                        RemoteLogin.open(instance, SourceCheck.replication(instance, upstream))
+                        instance.logins.open(instance.logins.replication(upstream))
                                 .close();
                         upstreamAliveUntil = Deadline.after(time, RequestLimit.TURN);
                     } catch (SQLException _) {

@@ -10,7 +10,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;

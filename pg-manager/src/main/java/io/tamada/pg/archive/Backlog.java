@@ -3,7 +3,7 @@ package io.tamada.pg.archive;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.sql.PgVersion;
@@ -52,7 +52,7 @@ public final class Backlog {
         List<String> waiting = wal.waiting();
         if (waiting.isEmpty()
                 || instance.data.hasBackupLabel()
-                || StartRecord.isOfAnother(instance)) {
+                || StartRecord.isOfAnother(instance.data, instance.settings.name)) {
             return;
         }
         ControlData control = instance.control.read(Binaries.QUICK);

@@ -4,7 +4,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.wal.ArchiveCommands;
 import io.tamada.pg.wal.WalQueue;

@@ -11,7 +11,7 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
@@ -174,7 +174,7 @@ public final class PromotionArchive {
         }
 
         private Lsn replayed() throws SQLException, InterruptedException {
-            return ClosedStandby.position(instance, "SELECT pg_last_wal_replay_lsn()");
+            return instance.closed.position("SELECT pg_last_wal_replay_lsn()");
         }
 
         @Override

@@ -3,7 +3,7 @@ package io.tamada.pg.archive;
 import io.tamada.pg.config.file.RestoreGate;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerProcesses;
 import java.io.IOException;
 import java.util.List;
@@ -16,7 +16,7 @@ record RunningRequest(RestoreGate gate, OsProcess script, String file) {
 
     /// Returns null if there is none, or if it does not run through the [RestoreGate].
     static @Nullable RunningRequest of(PostgresInstance instance) {
-        OsProcess startup = ServerProcesses.listedStartup(instance);
+        OsProcess startup = ServerProcesses.listedStartup(instance.postmaster);
         for (OsProcess child : startup == null ? List.<OsProcess>of() : startup.listedChildren()) {
             String file = RestoreGate.requestedBy(child.title());
             if (file != null) {

@@ -9,7 +9,7 @@ import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalEnd;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.wal.ArchiveCommands;
@@ -58,7 +58,7 @@ public final class UnmarkedSegments {
         if (control == null
                 || !control.state().wasPrimary()
                 || instance.data.hasBackupLabel()
-                || StartRecord.isOfAnother(instance)) {
+                || StartRecord.isOfAnother(instance.data, instance.settings.name)) {
             return List.of();
         }
         Timeline timeline = control.latestTimeline();

@@ -3,11 +3,10 @@ package io.tamada.pg.bootstrap;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.data.DataReplacement;
-import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.ProgramOptions;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.PgVersion;
@@ -156,9 +155,7 @@ public final class BaseBackup {
             PostgresInstance instance, ServerAddress source, ProgramOptions options)
             throws IOException, InterruptedException {
         try (ToolLogin login =
-                ToolLogin.to(
-                        instance,
-                        source,
+                instance.logins.forTool(source,
                         instance.settings.replication,
                         instance.settings.database)) {
             Command command =
@@ -196,7 +193,7 @@ public final class BaseBackup {
                         ownSlot ? 1 : 0,
                         Sql.literal(SlotNames.of(instance.settings.name)));
         try (RemoteSession connection =
-                RemoteLogin.open(instance, SourceCheck.target(instance, source))) {
+                instance.logins.open(instance.logins.asRewind(source))) {
             String lacking = connection.one(query);
             return lacking == null || lacking.isEmpty()
                     ? null
@@ -222,9 +219,7 @@ public final class BaseBackup {
             TaskProgress progress)
             throws IOException, InterruptedException {
         try (ToolLogin login =
-                ToolLogin.to(
-                        instance,
-                        source,
+                instance.logins.forTool(source,
                         instance.settings.replication,
                         instance.settings.database)) {
             Command command =
@@ -240,7 +235,7 @@ public final class BaseBackup {
     private static List<String> arguments(
             PostgresInstance instance, Path into, String conninfo, ProgramOptions options)
             throws InterruptedException {
-        PgVersion version = instance.version();
+        PgVersion version = instance.programs.version();
         Set<String> except = new HashSet<>(FORBIDDEN);
         boolean onServer =
                 options.values("compress").stream().anyMatch(how -> how.startsWith("server"));

@@ -13,12 +13,11 @@ import io.tamada.pg.data.DataRemoval;
 import io.tamada.pg.data.DataReplacement;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.hooks.RoleCallbacks;
-import io.tamada.pg.login.TemporaryLogin;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.BootstrapSettings;
@@ -166,7 +165,7 @@ public final class Bootstrap {
 
     private static @Nullable String obstacle(PostgresInstance instance, boolean resumes)
             throws InterruptedException {
-        String obstacle = instance.obstacle();
+        String obstacle = instance.programs.obstacle();
         if (obstacle == null) {
             obstacle = instance.unwritable();
         }
@@ -272,7 +271,7 @@ public final class Bootstrap {
                     return failure;
                 }
             }
-            Roles.others(connection, instance.settings, instance.version());
+            Roles.others(connection, instance.settings, instance.programs.version());
             instance.intents.delete();
         } catch (SQLException e) {
             return new TaskResult.Failed(
@@ -297,7 +296,7 @@ public final class Bootstrap {
         long end = System.nanoTime() + timeout.toNanos();
         while (true) {
             try {
-                return TemporaryLogin.open(instance, instance.local().withTimeout(timeout));
+                return instance.logins.openRestored(instance.logins.local().withTimeout(timeout));
             } catch (SQLException e) {
                 if (!Sql.isTimeout(e) || System.nanoTime() - end >= 0) {
                     throw e;
@@ -312,11 +311,9 @@ public final class Bootstrap {
 
     private static TaskResult.@Nullable Failed postCommand(PostgresInstance instance, String script)
             throws IOException, InterruptedException {
-        ServerAddress address = instance.localAddress(instance.usesSocket());
+        ServerAddress address = instance.logins.localAddress(instance.logins.usesSocket());
         try (ToolLogin login =
-                ToolLogin.forScript(
-                        instance,
-                        address,
+                instance.logins.forScript(address,
                         instance.settings.superuser,
                         instance.settings.database)) {
             List<String> argv = new ArrayList<>(ShellWords.split(script));

@@ -16,7 +16,7 @@ import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.rewind.DivergedWal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.ProgramOptions;
 import io.tamada.pg.settings.RecoverySettings;
@@ -166,7 +166,7 @@ public final class Cloning {
 
     private static @Nullable String obstacle(PostgresInstance instance)
             throws InterruptedException {
-        String obstacle = instance.obstacle();
+        String obstacle = instance.programs.obstacle();
         if (obstacle == null) {
             obstacle = instance.unwritable();
         }
@@ -291,7 +291,7 @@ public final class Cloning {
         instance.files.restoreBackups();
         Files.deleteIfExists(instance.data.file("promote"));
         Files.deleteIfExists(instance.data.file("postmaster.pid"));
-        instance.files.markStandby(instance.version());
+        instance.files.markStandby(instance.programs.version());
         new CopyMark(instance.data).set();
         instance.data.sync();
         instance.intents.delete();
@@ -345,9 +345,7 @@ public final class Cloning {
             throws IOException, InterruptedException {
         ServerAddress source = address == null ? instance.settings.listen : address;
         try (ToolLogin login =
-                ToolLogin.forScript(
-                        instance,
-                        source,
+                instance.logins.forScript(source,
                         instance.settings.replication,
                         instance.settings.database)) {
             List<String> argv = new ArrayList<>(ShellWords.split(method.command()));

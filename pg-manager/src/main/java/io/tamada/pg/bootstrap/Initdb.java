@@ -9,7 +9,7 @@ import io.tamada.pg.hba.InitialRules;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.LocalAddress;

@@ -13,7 +13,7 @@ import io.tamada.pg.config.trial.TrialOutcome;
 import io.tamada.pg.config.trial.Trials;
 import io.tamada.pg.config.trial.Verdict;
 import io.tamada.pg.os.Background;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.Parameters;
@@ -52,7 +52,7 @@ final class ConfigGate {
         Verdict verdict = trials.verdict(role);
         if (verdict == null) {
             ServerConfig wanted =
-                    Candidate.of(instance.settings, cluster, instance.version(), role).config();
+                    Candidate.of(instance.settings, cluster, instance.programs.version(), role).config();
             ServerConfig present = Objects.requireNonNullElse(lastGood.inForce(instance), wanted);
             ServerConfig config = wanted.with(wanted.changesFrom(present), present);
             return new Choice(config, config, Set.of());
@@ -175,7 +175,7 @@ final class ConfigGate {
             rejected.add(text);
             known.add(text);
         }
-        String obstacle = instance.obstacle();
+        String obstacle = instance.programs.obstacle();
         if (obstacle != null) {
             rejected.add(obstacle);
             known.addAll(Stream.ofNullable(presentObstacle).toList());

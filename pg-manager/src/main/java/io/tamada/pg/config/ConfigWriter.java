@@ -9,7 +9,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.pg.archive.Backlog;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Parameters;
@@ -104,13 +104,13 @@ public final class ConfigWriter {
         keepsWal = standby && new Backlog(instance).needsWal();
         ServerConfig config =
                 keepsWal
-                        ? choice.config().with(Backlog.retention(instance.version()))
+                        ? choice.config().with(Backlog.retention(instance.programs.version()))
                         : choice.config();
         Parameters parameters =
                 new Parameters(config.parameters(), PendingRestart.NONE, List.of())
                         .under(
                                 new Parameters.Circumstances(
-                                        instance.version(),
+                                        instance.programs.version(),
                                         role,
                                         SyncSetting.wanted(instance, memory, standby),
                                         memory.ordered.now().feedbackNeeded(),
@@ -118,7 +118,7 @@ public final class ConfigWriter {
         recoveryProblems =
                 standby ? RecoverySettings.problems(instance.settings, cluster) : List.of();
         logNewProblems();
-        return new Plan(choice, StandbySlots.managed(parameters, cluster, instance.version()));
+        return new Plan(choice, StandbySlots.managed(parameters, cluster, instance.programs.version()));
     }
 
     public MemberRole role(boolean standby) {
@@ -157,7 +157,7 @@ public final class ConfigWriter {
                 RecoverySettings.standby(
                         instance.settings,
                         memory.ordered.cluster(),
-                        instance.version(),
+                        instance.programs.version(),
                         upstream,
                         leading);
         return TargetTimeline.asStarted(
@@ -186,7 +186,7 @@ public final class ConfigWriter {
                         parameters,
                         plan.choice().config().customConf(),
                         recovery,
-                        instance.version()));
+                        instance.programs.version()));
         memory.files.wrote(recovery == null ? null : recovery.parameters().get("primary_conninfo"));
         markForReload(instance.files.writeHba(plan.choice().config().hba(), parameters));
         markForReload(instance.files.writeIdent(plan.choice().config().ident(), parameters));

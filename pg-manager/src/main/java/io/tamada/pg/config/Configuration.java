@@ -1,5 +1,6 @@
 package io.tamada.pg.config;
 
+import io.tamada.pg.server.ServerStatus;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
@@ -15,7 +16,7 @@ import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.server.Changes;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRuntimeState;
@@ -110,7 +111,7 @@ public final class Configuration implements AutoCloseable {
             throws IOException, InterruptedException {
         writer.lock.lock();
         try {
-            PgVersion version = instance.version();
+            PgVersion version = instance.programs.version();
             ControlFile.Read control =
                     recovery == null ? null : instance.control.readAll(Binaries.QUICK);
             // In recovery, limits must be at least those of the server that wrote the WAL.
@@ -160,7 +161,7 @@ public final class Configuration implements AutoCloseable {
             memory.files.requestRewrite();
         }
         memory.files.serverStarts(parameters.raised());
-        memory.checkpointer.startsWith(
+        current.get().checkpointer.startsWith(
                 parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ""));
         obstacle = null;
         boolean _ = rewrites.observed(FILES, null);
@@ -288,7 +289,7 @@ public final class Configuration implements AutoCloseable {
                 candidate,
                 cluster,
                 writer.role(candidate.data.hasRecoverySignal()),
-                current.get().obstacle());
+                current.get().programs.obstacle());
     }
 
     /// @param hosts returns the hosts of the members, whose replication must not be locked out
@@ -388,7 +389,7 @@ public final class Configuration implements AutoCloseable {
     /// Returns why the running server certainly cannot restart. Logs and reports that, or else the
     /// failure of a trial start.
     private @Nullable String checkRestart(PostgresInstance instance) throws InterruptedException {
-        String certain = instance.obstacle();
+        String certain = instance.programs.obstacle();
         if (certain == null) {
             certain = instance.unwritable();
         }
@@ -436,7 +437,7 @@ public final class Configuration implements AutoCloseable {
 
     public static boolean isReady(PostgresInstance instance) {
         Postmaster.Running running = instance.postmaster.find();
-        return running != null && instance.status(running.file()).equals("ready");
+        return running != null && ServerStatus.of(running.file(), instance.data.version(), instance.sql).equals("ready");
     }
 
     /// Applies pending configuration to a server that has just become ready or changed its role.
@@ -543,7 +544,7 @@ public final class Configuration implements AutoCloseable {
     /// Removes the recovery settings of a custom bootstrap method.
     public void becomeOrdinary(PostgresInstance instance) throws InterruptedException {
         try {
-            instance.files.writeRecoveryMarks(null, false, instance.version());
+            instance.files.writeRecoveryMarks(null, false, instance.programs.version());
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,

@@ -1,6 +1,6 @@
 package io.tamada.pg.config;
 
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -4,7 +4,7 @@ import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.config.file.RestoreGate;
 import io.tamada.pg.internal.ControlledParameter;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.PgVersion;

@@ -5,7 +5,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.LoginRehearsal;
@@ -63,7 +63,7 @@ final class StreamLogin {
 
         private boolean isRefused(PostgresInstance instance, ServerAddress upstream) {
             try {
-                new LoginRehearsal(instance).replicate(upstream);
+                new LoginRehearsal(instance.settings).replicate(upstream);
                 return false;
             } catch (SQLException e) {
                 // A server without a free WAL sender says nothing about the login.

@@ -6,7 +6,7 @@ import io.tamada.pg.os.CheckedDirectories;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.Mounts;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ public final class DataReplacement {
         if (earlier != null && earlier.kind().fills()) {
             return earlier.as(kind);
         }
-        String version = instance.version().majorText();
+        String version = instance.programs.version().majorText();
         if (instance.data.isEmpty()) {
             return Intent.of(kind, version, earlier == null ? Map.of() : earlier.links());
         }
@@ -84,7 +84,7 @@ public final class DataReplacement {
         Path root = instance.data.root();
         boolean created = Files.notExists(root);
         checked.pin(DurableFiles.createDirectories(root));
-        List<String> more = instance.version().atLeast(100_000) ? List.of("--no-clean") : List.of();
+        List<String> more = instance.programs.version().atLeast(100_000) ? List.of("--no-clean") : List.of();
         CommandResult result = instance.writers.run(program.plus(more).in(root), checked);
         checked.unpin(root);
         if (created && result.succeeded()) {

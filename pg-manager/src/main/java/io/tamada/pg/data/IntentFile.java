@@ -1,5 +1,7 @@
 package io.tamada.pg.data;
 
+import io.tamada.pg.settings.ServerSettings;
+import java.util.function.Supplier;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Mounts;
@@ -32,22 +34,27 @@ public final class IntentFile {
     private static final System.Logger LOG = System.getLogger(IntentFile.class.getName());
 
     private final DataDirectory data;
-    private final List<Path> places;
-    private final List<Path> methodPlaces;
+    private final Supplier<ServerSettings> settings;
 
-    public IntentFile(DataDirectory data, Path pgpass) {
+    /// @param settings returns the current settings
+    public IntentFile(DataDirectory data, Supplier<ServerSettings> settings) {
         this.data = data;
+        this.settings = settings;
+    }
+
+    private List<Path> places() {
         Path root = data.root();
         String unique =
                 UUID.nameUUIDFromBytes(root.toString().getBytes(StandardCharsets.UTF_8)).toString();
-        places =
-                List.of(
-                        root.resolveSibling(root.getFileName() + ".intent"),
-                        pgpass.resolveSibling("tamada-" + unique + ".intent"));
-        methodPlaces =
-                places.stream()
-                        .map(file -> file.resolveSibling(file.getFileName() + ".method"))
-                        .toList();
+        return List.of(
+                root.resolveSibling(root.getFileName() + ".intent"),
+                settings.get().pgpass.resolveSibling("tamada-" + unique + ".intent"));
+    }
+
+    private List<Path> methodPlaces() {
+        return places().stream()
+                .map(file -> file.resolveSibling(file.getFileName() + ".method"))
+                .toList();
     }
 
     /// Returns when the record is durable.
@@ -73,7 +80,7 @@ public final class IntentFile {
                 "Work of Tamada on "
                         + data.root()
                         + ". Delete this file if you replace that data by hand.");
-        write(places, text.toString());
+        write(places(), text.toString());
         methodEnded();
     }
 
@@ -82,16 +89,16 @@ public final class IntentFile {
     ///
     /// @param place that of the directory when the method began
     public void methodRuns(String place) throws IOException {
-        write(methodPlaces, place);
+        write(methodPlaces(), place);
     }
 
     public void methodEnded() throws IOException {
-        delete(methodPlaces);
+        delete(methodPlaces());
     }
 
     /// Returns the file that [#methodRuns] has left; null for none.
     public @Nullable Path unfinishedMethod() {
-        for (Path file : methodPlaces) {
+        for (Path file : methodPlaces()) {
             try {
                 if (RuntimeFiles.isOwn(file)) {
                     return file;
@@ -118,7 +125,7 @@ public final class IntentFile {
 
     public void delete() throws IOException {
         methodEnded();
-        delete(places);
+        delete(places());
     }
 
     private static void delete(List<Path> files) throws IOException {
@@ -131,7 +138,7 @@ public final class IntentFile {
 
     /// The recorded intent; null when there is none, or when it no longer describes the directory.
     public @Nullable Intent read() {
-        for (Path file : places) {
+        for (Path file : places()) {
             try {
                 if (RuntimeFiles.isOwn(file)) {
                     return read(file);

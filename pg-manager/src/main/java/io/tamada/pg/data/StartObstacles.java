@@ -1,7 +1,7 @@
 package io.tamada.pg.data;
 
 import io.tamada.pg.os.Mounts;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.StartRecord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ public final class StartObstacles {
     private static boolean isLateVolume(PostgresInstance instance, Path note) {
         try {
             String before = Files.readString(note);
-            return StartRecord.read(instance) != null
+            return StartRecord.read(instance.data, instance.settings.name) != null
                     && before.startsWith(Mounts.target(instance.data.root()) + "\n")
                     && !before.equals(place(instance));
         } catch (IOException _) {

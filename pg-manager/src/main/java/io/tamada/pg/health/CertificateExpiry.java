@@ -3,7 +3,7 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
 import io.tamada.pg.internal.Credentials;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +44,7 @@ final class CertificateExpiry {
         String loadTime =
                 instance.sql.one(
                         "SELECT pg_conf_load_time()::text WHERE current_setting('ssl') = 'on'");
-        ServerAddress address = instance.localAddress(false);
+        ServerAddress address = instance.logins.localAddress(false);
         if (loadTime != null && !address.host().startsWith("/")) {
             if (served == null || !loadTime.equals(loaded)) {
                 served = ServedCertificate.of(address);

@@ -7,7 +7,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.timeline.HistoryFiles;
@@ -31,7 +31,7 @@ public record ClosedStandbyProbe(TimeSource time, ServerRuntimeState memory) {
         ClosedStandby.Wal wal =
                 running == null || memory.creation.isBootstrapping()
                         ? null
-                        : memory.closed.examine(instance, time.nanos());
+                        : instance.closed.examine(time.nanos());
         if (running == null || wal == null) {
             return null;
         }
@@ -40,7 +40,7 @@ public record ClosedStandbyProbe(TimeSource time, ServerRuntimeState memory) {
         return new LocalPostgres.Standby(
                 new LocalPostgres.Server(
                         wal.control().systemId(),
-                        instance.version().number(),
+                        instance.programs.version().number(),
                         Instant.ofEpochSecond(running.file().startSeconds()),
                         Timeline.of(histories.timelineAt(wal.end(), wal.timeline().value())),
                         wal.control().rewindable(),

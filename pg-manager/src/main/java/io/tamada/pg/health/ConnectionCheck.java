@@ -9,7 +9,7 @@ import io.tamada.pg.os.Job;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.Activity;
 import io.tamada.pg.server.Changes;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.Usage;
 import io.tamada.pg.sql.ServerAddress;
@@ -115,11 +115,11 @@ final class ConnectionCheck {
 
     private void attempt(PostgresInstance instance, OsProcess server, long begun) {
         Finding found = null;
-        try (Connection _ = Sql.openSecond(instance.local())) {
+        try (Connection _ = Sql.openSecond(instance.logins.local())) {
             lastFailure = null;
             instance.sql.releaseWalSender();
         } catch (SQLException e) {
-            List<OsProcess> processes = ServerProcesses.all(instance);
+            List<OsProcess> processes = ServerProcesses.all(instance.postmaster);
             Sample before = lastFailure;
             Sample now =
                     new Sample(
@@ -130,7 +130,7 @@ final class ConnectionCheck {
             lastFailure = now;
             Usage usage = Usage.of(server);
             if (Sql.isLoginTimeout(e)) {
-                knock(instance.local().address());
+                knock(instance.logins.local().address());
             }
             FailedConnection failure =
                     new FailedConnection(
@@ -192,8 +192,8 @@ final class ConnectionCheck {
 
     /// A deleted socket file blocks the agent, but not TCP clients.
     private static boolean answersOverTcp(PostgresInstance instance) {
-        Sql.Target tcp = instance.local(false);
-        if (tcp.address().equals(instance.local().address())) {
+        Sql.Target tcp = instance.logins.local(false);
+        if (tcp.address().equals(instance.logins.local().address())) {
             return false;
         }
         try (Connection _ = Sql.open(tcp)) {

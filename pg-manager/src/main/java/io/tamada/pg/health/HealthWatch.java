@@ -10,7 +10,7 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.OpenWal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
@@ -137,7 +137,7 @@ public final class HealthWatch {
                 new ArrayList<>(
                         ServerProcesses.withDescendants(
                                 List.copyOf(now.runner.running().keySet())));
-        List<OsProcess> startup = ServerProcesses.startup(now);
+        List<OsProcess> startup = ServerProcesses.startup(now.postmaster);
         if (starting && !startup.isEmpty()) {
             OsProcess process = startup.getFirst();
             course.sample(
@@ -153,7 +153,7 @@ public final class HealthWatch {
         workers.addAll(startup);
         // A promotion does not wait for a restart point.
         if (!(task instanceof PostgresTask.Promote)) {
-            workers.addAll(ServerProcesses.checkpointer(now));
+            workers.addAll(ServerProcesses.checkpointer(now.postmaster));
         }
         return workers;
     }

@@ -9,7 +9,7 @@ import io.tamada.pg.format.WalEnd;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.OpenWal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.sql.Sql;
@@ -43,7 +43,7 @@ public final class LocalWal {
 
     /// Whether replay rests in the middle of its WAL.
     static boolean hasMoreToReplay(PostgresInstance instance) {
-        OsProcess startup = ServerProcesses.listedStartup(instance);
+        OsProcess startup = ServerProcesses.listedStartup(instance.postmaster);
         return (startup != null && OpenWal.segment(startup) != null && startup.isSleeping())
                 || holdsBack(instance);
     }

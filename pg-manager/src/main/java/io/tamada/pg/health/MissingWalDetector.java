@@ -6,13 +6,12 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.OpenWal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.source.SourceCheck;
@@ -185,8 +184,7 @@ public final class MissingWalDetector {
             }
             name = WalSegment.name(segment.timeline(), segment.start(), segment.size());
             try (RemoteSession connection =
-                    RemoteLogin.open(
-                            instance, SourceCheck.replication(instance, source.address()))) {
+                    instance.logins.open(instance.logins.replication(source.address()))) {
                 var _ =
                         connection.copyWal(
                                 segment.timeline(),
@@ -196,7 +194,7 @@ public final class MissingWalDetector {
                                 (_, _, _) -> {});
             }
             // The source has the segment, so the problem is the slot or is local.
-            return new Diagnosis(null, false, ServerLog.lastReplicationError(instance.serverLog()));
+            return new Diagnosis(null, false, ServerLog.lastReplicationError(ServerLog.file(instance.settings, instance.data)));
         } catch (SQLException e) {
             return new Diagnosis(WalStream.isGone(e) ? name : null, false, Sql.problem(e));
         } catch (InterruptedException e) {

@@ -6,7 +6,7 @@ import io.tamada.ha.model.LocalPostgres.Standby;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.time.Deadline;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.util.concurrent.Semaphore;

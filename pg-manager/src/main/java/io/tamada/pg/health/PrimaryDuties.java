@@ -2,7 +2,7 @@ package io.tamada.pg.health;
 
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import java.sql.SQLException;
 import java.util.Map;
 

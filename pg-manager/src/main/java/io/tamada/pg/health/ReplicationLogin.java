@@ -3,8 +3,7 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.login.RemoteLogin;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.pg.source.SourceCheck;
@@ -47,7 +46,7 @@ final class ReplicationLogin {
         if (address == null) {
             return List.of();
         }
-        Sql.Target target = SourceCheck.replication(instance, address);
+        Sql.Target target = instance.logins.replication(address);
         Refusal last = refusal;
         Refusal same = last != null && last.target().equals(target) ? last : null;
         if (same != null && !same.retry().hasPassed()) {
@@ -55,7 +54,7 @@ final class ReplicationLogin {
         }
 
         refusal = null;
-        try (RemoteSession _ = RemoteLogin.open(instance, target)) {
+        try (RemoteSession _ = instance.logins.open(target)) {
             return List.of();
         } catch (SQLException e) {
             if (!LoginRehearsal.isRefusal(e)) {

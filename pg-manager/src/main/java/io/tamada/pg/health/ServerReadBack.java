@@ -11,7 +11,7 @@ import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -205,7 +205,7 @@ public final class ServerReadBack {
                 """
                         .formatted(
                                 Sql.literal(instance.settings.replication.usernameOrSystemUser()),
-                                Sql.literal(instance.rewindRole().usernameOrSystemUser()));
+                                Sql.literal(instance.logins.rewindRole().usernameOrSystemUser()));
         String version = String.valueOf(instance.sql.one(query));
         if (!version.equals(accessVersion)) {
             accessVersion = version;

@@ -22,7 +22,7 @@ import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.replication.SlotProof;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.HostFaults;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
@@ -299,7 +299,7 @@ public final class ServerStateProbe {
                 redo = facts.redo();
                 bypassesGate =
                         facts.standby() && bypassesGate(instance, restoreCommand(instance, facts));
-                memory.checkpointer.sessionHas(facts.synchronousStandbyNames());
+                instance.checkpointer.sessionHas(facts.synchronousStandbyNames());
                 yield facts.standby() ? standby(instance, facts) : primary(instance, facts);
             }
         };
@@ -358,11 +358,11 @@ public final class ServerStateProbe {
 
     /// Returns the synchronous standby names; empty until commits are known to wait for them.
     private String effectiveNames(PostgresInstance instance, String names) {
-        if (!memory.checkpointer.mayIgnore(names)) {
+        if (!instance.checkpointer.mayIgnore(names)) {
             return names;
         }
         try {
-            return memory.checkpointer.hasCaughtUp(instance) ? names : "";
+            return instance.checkpointer.hasCaughtUp() ? names : "";
         } catch (SQLException e) {
             // The next probe checks again.
             return "";
@@ -482,7 +482,7 @@ public final class ServerStateProbe {
     }
 
     private static int identifyTimeline(PostgresInstance instance) {
-        Sql.Target target = instance.local().replicating(Sql.Replication.DATABASE);
+        Sql.Target target = instance.logins.local().replicating(Sql.Replication.DATABASE);
         try (Connection connection = Sql.open(target)) {
             return SourceHistory.Identity.of(new DriverSession(connection)).timeline().value();
         } catch (SQLException e) {

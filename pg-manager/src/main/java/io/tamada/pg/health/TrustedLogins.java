@@ -3,7 +3,7 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
 import io.tamada.pg.hba.InitialRules;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.ServerConfig;
 import java.util.ArrayList;

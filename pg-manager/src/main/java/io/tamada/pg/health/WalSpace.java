@@ -4,7 +4,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.WalShortage;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.wal.WalQueue;
 import java.io.IOException;

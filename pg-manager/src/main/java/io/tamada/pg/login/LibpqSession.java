@@ -7,7 +7,6 @@ import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.OldNames;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.SessionOptions;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A [RemoteSession] that runs `psql` for each statement, and so logs in exactly as the WAL
 /// receiver and `pg_rewind` do.
-public final class LibpqSession implements RemoteSession {
+final class LibpqSession implements RemoteSession {
     private static final System.Logger LOG = System.getLogger(LibpqSession.class.getName());
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SEGMENT_TIMEOUT = Duration.ofSeconds(10);
@@ -40,29 +39,29 @@ public final class LibpqSession implements RemoteSession {
 
     private static final Pattern SQLSTATE = Pattern.compile(":  ([0-9A-Z]{5}): ");
 
-    private final PostgresInstance instance;
+    private final Clients clients;
     private final Sql.Target target;
     private final ToolLogin login;
     private int version;
 
-    private LibpqSession(PostgresInstance instance, Sql.Target target, ToolLogin login) {
-        this.instance = instance;
+    private LibpqSession(Clients clients, Sql.Target target, ToolLogin login) {
+        this.clients = clients;
         this.target = target;
         this.login = login;
     }
 
     /// Logs in once. libpq gives no SQLSTATE for a failed login, so it counts as
     /// [refused][Sql#isLoginRefused] if the server is [available][Sql#requireAvailable].
-    public static LibpqSession open(PostgresInstance instance, Sql.Target target)
+    static LibpqSession open(Clients clients, Sql.Target target)
             throws SQLException {
         LibpqSession session;
         try {
             session =
                     new LibpqSession(
-                            instance,
+                            clients,
                             target,
                             ToolLogin.to(
-                                    instance, target.address(), target.role(), target.database()));
+                                    clients, target.address(), target.role(), target.database()));
         } catch (IOException e) {
             throw new SQLException("could not prepare the login of psql: " + Errors.text(e), e);
         } catch (InterruptedException e) {
@@ -138,7 +137,7 @@ public final class LibpqSession implements RemoteSession {
                             .with("PGCLIENTENCODING", "UTF8");
         }
         try {
-            CommandResult result = instance.runner.runInSession(command, timeout);
+            CommandResult result = clients.run(command, timeout);
             if (!result.succeeded()) {
                 Matcher state = SQLSTATE.matcher(result.err());
                 throw new SQLException(
@@ -157,7 +156,7 @@ public final class LibpqSession implements RemoteSession {
 
     private Command tool(String program, String parameters) {
         return Command.of(
-                        instance.binaries.path(program),
+                        clients.path(program),
                         "--no-password",
                         "--dbname="
                                 + login.conninfo()
@@ -180,7 +179,7 @@ public final class LibpqSession implements RemoteSession {
         try {
             Files.createFile(partial);
             CommandResult result =
-                    instance.runner.runInSession(
+                    clients.run(
                             tool("pg_receivewal", "")
                                     .plus(
                                             List.of(

@@ -1,7 +1,6 @@
 package io.tamada.pg.login;
 
 import io.tamada.dcs.libpq.LibpqEnvironment;
-import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.DriverSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.Sql;
@@ -10,30 +9,30 @@ import java.sql.SQLException;
 
 /// Logs in to another server wherever libpq can. The JDBC driver goes first, because it starts no
 /// process, but it lacks some of libpq's methods, variables and files.
-public final class RemoteLogin {
+final class RemoteLogin {
     private RemoteLogin() {}
 
-    public static RemoteSession open(PostgresInstance instance, Sql.Target target)
+    static RemoteSession open(Clients clients, Sql.Target target)
             throws SQLException {
         if (LibpqEnvironment.ofProcess().beyondDriver(target.role().tls()) != null) {
-            return LibpqSession.open(instance, target);
+            return LibpqSession.open(clients, target);
         }
         try {
             return new DriverSession(Sql.open(target));
         } catch (SQLException e) {
-            if (failsForEveryClient(e, target) || instance.binaries.missing("psql") != null) {
+            if (failsForEveryClient(e, target) || !clients.hasPsql()) {
                 throw e;
             }
-            return withLibpq(instance, target, e);
+            return withLibpq(clients, target, e);
         }
     }
 
     /// If the server rejects both, the driver has its SQLSTATE.
     private static RemoteSession withLibpq(
-            PostgresInstance instance, Sql.Target target, SQLException ofDriver)
+            Clients clients, Sql.Target target, SQLException ofDriver)
             throws SQLException {
         try {
-            return LibpqSession.open(instance, target);
+            return LibpqSession.open(clients, target);
         } catch (SQLException e) {
             throw Sql.isLoginRefused(e) && Sql.isLoginRefused(ofDriver)
                     ? new SQLException(e.getMessage(), ofDriver.getSQLState(), e)

@@ -1,9 +1,13 @@
 package io.tamada.pg.login;
 
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.config.file.ConfigFiles;
+import java.util.function.Supplier;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.hba.PeerRule;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,27 +23,33 @@ import java.util.stream.Collectors;
 ///
 /// A [PeerRule] for the superuser stays at the top of `pg_hba.conf` only until one connection is
 /// open.
-public final class TemporaryLogin {
+final class TemporaryLogin {
 
     private static final String MARK = " # temporary login of the agent\n";
     private static final Duration RELOAD_WAIT = Duration.ofSeconds(5);
     private static final Duration POLL = Duration.ofMillis(20);
     private static final ReentrantLock FILE = new ReentrantLock();
 
-    private TemporaryLogin() {}
+    private final ConfigFiles files;
+    private final Postmaster postmaster;
+
+    TemporaryLogin(ConfigFiles files, Postmaster postmaster) {
+        this.files = files;
+        this.postmaster = postmaster;
+    }
 
     /// Opens a connection, without the temporary rule if the server allows that.
-    public static Connection open(PostgresInstance instance, Sql.Target target)
+    Connection open(Sql.Target target, Supplier<ServerAddress> socket)
             throws SQLException {
         try {
             return Sql.open(target);
         } catch (SQLException e) {
-            if (!Sql.isLoginRefused(e) || instance.settings.bootstrap.custom() == null) {
+            if (!Sql.isLoginRefused(e)) {
                 throw e;
             }
             FILE.lock();
             try {
-                return openAsPeer(instance, target);
+                return openAsPeer(target.at(socket.get()));
             } catch (IOException failure) {
                 throw new SQLException(
                         Sql.problem(e)
@@ -56,19 +66,18 @@ public final class TemporaryLogin {
         }
     }
 
-    private static Connection openAsPeer(PostgresInstance instance, Sql.Target refused)
+    private Connection openAsPeer(Sql.Target target)
             throws IOException, SQLException, InterruptedException {
-        Sql.Target target = refused.at(instance.localAddress(true));
         if (!target.address().host().startsWith("/")) {
             throw new IOException("that needs a Unix-domain socket; set unix_socket_directories");
         }
         PeerRule rule = new PeerRule(target.role().usernameOrSystemUser());
         try {
             for (String line : rule.mapping()) {
-                prepend(instance.files.identInUse(), line);
+                prepend(files.identInUse(), line);
             }
-            prepend(instance.files.hbaInUse(), rule.entry());
-            instance.postmaster.signal(Signal.HUP);
+            prepend(files.hbaInUse(), rule.entry());
+            postmaster.signal(Signal.HUP);
             long end = System.nanoTime() + RELOAD_WAIT.toNanos();
             while (true) {
                 Thread.sleep(POLL);
@@ -83,8 +92,8 @@ public final class TemporaryLogin {
         } finally {
             // An interrupt would close the file before it is written.
             boolean interrupted = Thread.interrupted();
-            remove(instance);
-            instance.postmaster.signal(Signal.HUP);
+            remove();
+            postmaster.signal(Signal.HUP);
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -97,9 +106,9 @@ public final class TemporaryLogin {
     }
 
     /// Removes the temporary rule, including one left by a killed agent.
-    public static void remove(PostgresInstance instance) throws IOException {
-        remove(instance.files.hbaInUse());
-        remove(instance.files.identInUse());
+    void remove() throws IOException {
+        remove(files.hbaInUse());
+        remove(files.identInUse());
     }
 
     private static void remove(Path file) throws IOException {

@@ -4,7 +4,6 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.ScratchDirectory;
-import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.ServerAddress;
@@ -36,25 +35,25 @@ public final class ToolLogin implements AutoCloseable {
     }
 
     /// Returns the login of one of PostgreSQL's programs.
-    public static ToolLogin to(
-            PostgresInstance instance, ServerAddress address, Credentials role, String database)
+    static ToolLogin to(
+            Clients clients, ServerAddress address, Credentials role, String database)
             throws IOException, InterruptedException {
         ToolLogin login =
-                of(instance, address, role, ConnInfo.to(address, role, database).withKeepalives());
-        login.environment.put("PGOPTIONS", instance.toolOptions(role));
+                of(clients, address, role, ConnInfo.to(address, role, database).withKeepalives());
+        login.environment.put("PGOPTIONS", clients.options(role));
         return login;
     }
 
     /// Returns the login of a user's script, which gets the connection string that Patroni would
     /// pass.
-    public static ToolLogin forScript(
-            PostgresInstance instance, ServerAddress address, Credentials role, String database)
+    static ToolLogin forScript(
+            Clients clients, ServerAddress address, Credentials role, String database)
             throws IOException, InterruptedException {
-        return of(instance, address, role, ConnInfo.to(address, role, database));
+        return of(clients, address, role, ConnInfo.to(address, role, database));
     }
 
     private static ToolLogin of(
-            PostgresInstance instance, ServerAddress address, Credentials role, ConnInfo given)
+            Clients clients, ServerAddress address, Credentials role, ConnInfo given)
             throws IOException, InterruptedException {
         Path directory = ScratchDirectory.create("tamada-");
         ConnInfo info = given.put("application_name", PROGRAM).without("sslpassword");
@@ -65,7 +64,7 @@ public final class ToolLogin implements AutoCloseable {
                         info.put(key, Path.of(value).toAbsolutePath().toString());
                     }
                 });
-        String text = info.text(instance.version());
+        String text = info.text(clients.version());
         if (role.sslPassword() != null) {
             // A service file is the only way to keep sslpassword off the command line.
             DurableFiles.write(
@@ -83,8 +82,9 @@ public final class ToolLogin implements AutoCloseable {
         if (role.password() != null) {
             login.environment.put("PGPASSFILE", login.passfile().toString());
         }
-        if (instance.settings.krbsrvname != null) {
-            login.environment.put("PGKRBSRVNAME", instance.settings.krbsrvname);
+        String krbsrvname = clients.krbsrvname();
+        if (krbsrvname != null) {
+            login.environment.put("PGKRBSRVNAME", krbsrvname);
         }
         return login;
     }

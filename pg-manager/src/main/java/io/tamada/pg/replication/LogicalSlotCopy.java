@@ -6,8 +6,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.login.RemoteLogin;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
@@ -71,7 +70,7 @@ public final class LogicalSlotCopy {
         }
         LogicalSlotCopy copy = new LogicalSlotCopy(instance, address);
         try (RemoteSession connection =
-                RemoteLogin.open(instance, SourceCheck.target(instance, address))) {
+                instance.logins.open(instance.logins.asRewind(address))) {
             copy.read(connection, names);
             copy.checkRoom();
             return copy;

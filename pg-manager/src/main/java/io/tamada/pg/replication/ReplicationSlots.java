@@ -8,7 +8,7 @@ import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.os.Background;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.OldNames;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
@@ -317,7 +317,7 @@ public final class ReplicationSlots {
             if (by.hasPassed()) {
                 throw new SQLTimeoutException("skipped because the timeout expired");
             }
-            return Sql.open(instance.local().into(slot.database()));
+            return Sql.open(instance.logins.local().into(slot.database()));
         }
 
         private static String advancing(String name, String position) {

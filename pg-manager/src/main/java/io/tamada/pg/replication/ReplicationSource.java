@@ -9,7 +9,7 @@ import io.tamada.pg.config.ConfigWriter.Plan;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.RunningParameters;
 import io.tamada.pg.hooks.RoleCallbacks;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
@@ -37,7 +37,7 @@ public final class ReplicationSource {
     public OrderResult follow(
             PostgresInstance instance, Upstream upstream, boolean leading, Deadline by)
             throws InterruptedException {
-        PgVersion version = instance.version();
+        PgVersion version = instance.programs.version();
         if (!instance.data.hasStandbySignal()) {
             return new OrderResult.NeedsRestart("the server was not started as a standby");
         }
@@ -84,13 +84,13 @@ public final class ReplicationSource {
             Upstream upstream,
             boolean leading)
             throws InterruptedException {
-        if (!instance.version().atLeast(130_000)) {
+        if (!instance.programs.version().atLeast(130_000)) {
             return new OrderResult.NeedsRestart(
                     "changing the replication source requires a restart before PostgreSQL 13");
         }
         MemberRole role = leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
         try {
-            instance.files.writeRecoveryMarks(recovery, true, instance.version());
+            instance.files.writeRecoveryMarks(recovery, true, instance.programs.version());
             writer.writeAll(instance, writer.plan(instance, role, true), recovery);
         } catch (IOException e) {
             return new OrderResult.Failed("could not write the configuration: " + e);

@@ -6,10 +6,9 @@ import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
-import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
@@ -116,7 +115,7 @@ public final class SlotProof {
             return new OrderResult.Failed("there is no leader to query");
         }
         try (RemoteSession primary =
-                RemoteLogin.open(instance, SourceCheck.target(instance, address))) {
+                instance.logins.open(instance.logins.asRewind(address))) {
             Integer kept = keptFor(order.feedbackSlot(), primary);
             if (kept != null && horizon != null && !isBefore(kept, horizon)) {
                 for (var slot : instance.sql.call(here -> covered(here, kept)).entrySet()) {
@@ -185,7 +184,7 @@ public final class SlotProof {
         String options = version >= 170_000 ? "(two_phase, failover)::text" : "two_phase::text";
         List<RemoteSession.Row> rows;
         try (RemoteSession primary =
-                RemoteLogin.open(instance, SourceCheck.target(instance, leader))) {
+                instance.logins.open(instance.logins.asRewind(leader))) {
             rows =
                     primary.rows(
                             "SELECT slot_name, "

@@ -5,8 +5,7 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.login.RemoteLogin;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
@@ -47,8 +46,7 @@ public final class SlotWal implements AutoCloseable {
     /// Downloads the missing segments. A second call adds those that the server has removed since.
     public void download() throws IOException, SQLException, InterruptedException {
         try (RemoteSession connection =
-                RemoteLogin.open(
-                        instance, SourceCheck.target(instance, source).withTimeout(READ_TIMEOUT))) {
+                instance.logins.open(instance.logins.asRewind(source).withTimeout(READ_TIMEOUT))) {
             for (Map.Entry<String, WalSegment> file : fitting(missing(connection)).entrySet()) {
                 RemoteWal.download(
                         connection,
@@ -63,7 +61,7 @@ public final class SlotWal implements AutoCloseable {
     /// Fails if the missing segments would not fit.
     void checkSpace() throws IOException, SQLException, InterruptedException {
         try (RemoteSession connection =
-                RemoteLogin.open(instance, SourceCheck.target(instance, source))) {
+                instance.logins.open(instance.logins.asRewind(source))) {
             var _ = fitting(missing(connection));
         }
     }

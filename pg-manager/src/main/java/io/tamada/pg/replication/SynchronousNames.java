@@ -14,7 +14,7 @@ import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.Checkpointer;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.sql.Sql;
@@ -57,7 +57,7 @@ public final class SynchronousNames {
             return;
         }
         boolean none =
-                seen instanceof LocalPostgres.Primary && memory.checkpointer.sessionHasNone();
+                seen instanceof LocalPostgres.Primary && instance.checkpointer.sessionHasNone();
         if (none && !hadNone && instance.data.version().atLeast(100_000)) {
             waitingCommits.request(() -> WaitingCommits.releaseWithoutCheckpointer(instance));
         }
@@ -76,7 +76,7 @@ public final class SynchronousNames {
             // Clients wait for this before a promotion, and usually there is nothing to write.
             boolean unchanged = usersOwn && before == null && instance.data.hasRecoverySignal();
             if (!Configuration.isReady(instance)) {
-                return memory.closed.examine(instance, time.nanos()) == null
+                return instance.closed.examine(time.nanos()) == null
                         ? OrderResult.DONE
                         : putInForceUnseen(instance, by);
             }
@@ -152,15 +152,15 @@ public final class SynchronousNames {
 
     private String synchronousNames(PostgresInstance instance) throws SQLException {
         String names = SyncSetting.inForce(instance);
-        memory.checkpointer.sessionHas(names);
+        instance.checkpointer.sessionHas(names);
         return names;
     }
 
     /// Waits, up to the deadline, until commits wait for the requested standbys.
     private boolean commitsWait(PostgresInstance instance, String names, Deadline by)
             throws SQLException, InterruptedException {
-        Checkpointer checkpointer = memory.checkpointer;
-        while (checkpointer.mayIgnore(names) && !checkpointer.hasCaughtUp(instance)) {
+        Checkpointer checkpointer = instance.checkpointer;
+        while (checkpointer.mayIgnore(names) && !instance.checkpointer.hasCaughtUp()) {
             if (by.hasPassed()) {
                 return false;
             }

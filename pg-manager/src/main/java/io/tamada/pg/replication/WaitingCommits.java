@@ -3,7 +3,7 @@ package io.tamada.pg.replication;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.Checkpointer;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.KeptSession;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -66,7 +66,7 @@ final class WaitingCommits {
         Thread.sleep(FIRST_PAUSE);
         while (Configuration.isReady(instance)) {
             try {
-                if (Checkpointer.hasRead(instance) || instance.sql.one(CANCEL_WAITS) == null) {
+                if (instance.checkpointer.hasRead() || instance.sql.one(CANCEL_WAITS) == null) {
                     return;
                 }
                 Thread.sleep(CANCEL_PAUSE);

@@ -7,7 +7,7 @@ import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.server.LockFiles;
 import io.tamada.pg.server.OrphanedProcesses;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ public final class CrashRecovery {
 
     public static TaskResult run(PostgresInstance instance, ServerRuntimeState memory)
             throws InterruptedException {
-        String obstacle = instance.obstacle();
+        String obstacle = instance.programs.obstacle();
         if (obstacle == null) {
             obstacle = StartObstacles.inconsistent(instance);
         }
@@ -36,16 +36,16 @@ public final class CrashRecovery {
         if (obstacle != null) {
             return new TaskResult.Failed(obstacle, false);
         }
-        String left = OrphanedProcesses.on(instance);
+        String left = instance.orphans.on();
         if (left != null) {
             return new TaskResult.Failed(left, true);
         }
 
-        new LockFiles(instance).releaseData();
+        new LockFiles(instance.data, instance.postmaster).releaseData();
         try {
             instance.data.closeToOthers();
 
-            instance.files.writeRecoveryMarks(null, false, instance.version());
+            instance.files.writeRecoveryMarks(null, false, instance.programs.version());
             List<String> argv =
                     new ArrayList<>(
                             List.of(
@@ -58,7 +58,7 @@ public final class CrashRecovery {
                 argv.add("--config-file=" + instance.files.conf());
             }
             // A rewind needs the old WAL, and the archive gets its share later.
-            Backlog.retention(instance.version())
+            Backlog.retention(instance.programs.version())
                     .forEach((name, value) -> argv.addAll(List.of("-c", name + "=" + value)));
             argv.addAll(
                     List.of("-c", "archive_mode=on", "-c", "archive_command=false", "template1"));

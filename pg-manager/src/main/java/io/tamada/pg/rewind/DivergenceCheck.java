@@ -1,5 +1,6 @@
 package io.tamada.pg.rewind;
 
+import io.tamada.pg.server.ServerStatus;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
@@ -11,10 +12,9 @@ import io.tamada.pg.format.BranchStart;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.format.WalRecords;
-import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.rewind.WalComparison.Local;
 import io.tamada.pg.server.OrphanedProcesses;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
@@ -48,7 +48,7 @@ public final class DivergenceCheck {
             return new Divergence.Undecided("there is no source to compare with");
         }
         memory.role.comparedWith(source);
-        String changing = OrphanedProcesses.on(instance);
+        String changing = instance.orphans.on();
         if (changing != null) {
             return new Divergence.Undecided(changing);
         }
@@ -64,7 +64,7 @@ public final class DivergenceCheck {
                                     instance,
                                     local,
                                     replayed,
-                                    SourceCheck.primaryOf(instance, address),
+                                    instance.sources.primaryOf(address),
                                     by);
             return found instanceof Divergence.Undecided
                             && source instanceof Upstream.Remote
@@ -94,7 +94,7 @@ public final class DivergenceCheck {
                 break;
             }
             try (RemoteSession connection =
-                    RemoteLogin.open(instance, SourceCheck.replication(instance, one))) {
+                    instance.logins.open(instance.logins.replication(one))) {
                 SourceHistory.Identity theirs = SourceHistory.Identity.of(connection);
                 String within =
                         "SELECT pg_is_in_recovery() AND pg_last_wal_replay_lsn() <= "
@@ -126,7 +126,7 @@ public final class DivergenceCheck {
         Postmaster.Running running = instance.postmaster.find();
         if (running != null) {
             Local asked = askRunning(instance);
-            if (asked != null || instance.status(running.file()).equals("ready")) {
+            if (asked != null || ServerStatus.of(running.file(), instance.data.version(), instance.sql).equals("ready")) {
                 return asked;
             }
         }
@@ -175,7 +175,7 @@ public final class DivergenceCheck {
     }
 
     private @Nullable Local askRunning(PostgresInstance instance) {
-        Sql.Target target = instance.local();
+        Sql.Target target = instance.logins.local();
         // A replication connection accepts no SQL before PostgreSQL 10. A database replication
         // connection needs no separate line in pg_hba.conf.
         try (Connection replication = Sql.open(target.replicating(Sql.Replication.DATABASE))) {
@@ -210,8 +210,8 @@ public final class DivergenceCheck {
             Deadline by)
             throws SQLException, InterruptedException {
         try (RemoteSession connection =
-                RemoteLogin.open(instance, SourceCheck.replication(instance, address))) {
-            String refused = SourceCheck.refusal(instance, address, connection);
+                instance.logins.open(instance.logins.replication(address))) {
+            String refused = instance.sources.refusal(address, connection);
             if (refused != null) {
                 return new Divergence.Undecided(refused);
             }

@@ -8,7 +8,7 @@ import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;

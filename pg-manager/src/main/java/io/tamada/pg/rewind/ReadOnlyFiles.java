@@ -1,8 +1,7 @@
 package io.tamada.pg.rewind;
 
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.login.RemoteLogin;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -81,7 +80,7 @@ final class ReadOnlyFiles implements AutoCloseable {
     private boolean sourceHas(Path file) throws IOException {
         String name = instance.data.root().relativize(file).toString();
         try (RemoteSession connection =
-                RemoteLogin.open(instance, SourceCheck.target(instance, source))) {
+                instance.logins.open(instance.logins.asRewind(source))) {
             return connection.one("SELECT size FROM pg_stat_file(" + Sql.literal(name) + ", true)")
                     != null;
         } catch (SQLException e) {

@@ -3,8 +3,7 @@ package io.tamada.pg.rewind;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.login.RemoteLogin;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -53,8 +52,7 @@ final class RemovedWal {
         }
         long size = new HistoryFiles(instance.data).segmentSize();
         try (RemoteSession session =
-                RemoteLogin.open(
-                        instance, SourceCheck.target(instance, source).withTimeout(READ_TIMEOUT))) {
+                instance.logins.open(instance.logins.asRewind(source).withTimeout(READ_TIMEOUT))) {
             List<String> names =
                     RemoteWal.names(session).stream()
                             .filter(name -> name.compareTo(wanted) <= 0 && isShared(name, size))

@@ -17,12 +17,11 @@ import io.tamada.pg.data.Intent;
 import io.tamada.pg.data.StartObstacles;
 import io.tamada.pg.format.ServerMessages;
 import io.tamada.pg.format.SourceHistory;
-import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.server.OrphanedProcesses;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.source.SourceCheck;
@@ -93,7 +92,7 @@ public final class Rewind {
             return new TaskResult.Failed(
                     missing != null ? missing : "there is no source to rewind from", given == null);
         }
-        String left = OrphanedProcesses.on(instance);
+        String left = instance.orphans.on();
         if (left != null) {
             return new TaskResult.Failed(left, true);
         }
@@ -101,10 +100,10 @@ public final class Rewind {
         if (inconsistent != null) {
             return new TaskResult.Failed(inconsistent, false);
         }
-        ServerAddress address = SourceCheck.primaryOf(instance, given);
+        ServerAddress address = instance.sources.primaryOf(given);
         try {
             // Check before stopping: a standby that cannot be rewound can still serve reads.
-            String gate = SourceCheck.notCheckpointed(instance, address);
+            String gate = instance.sources.notCheckpointed(address);
             if (gate != null) {
                 return new TaskResult.Failed(gate, true);
             }
@@ -144,17 +143,15 @@ public final class Rewind {
         }
         progress.detail("pg_rewind from " + address.urlForm());
         try (ToolLogin login =
-                        ToolLogin.to(
-                                instance,
-                                address,
-                                instance.rewindRole(),
+                        instance.logins.forTool(address,
+                                instance.logins.rewindRole(),
                                 instance.settings.database);
                 ReadOnlyFiles readOnly = new ReadOnlyFiles(instance, address)) {
             boolean restoresItself = restoresItself(instance);
             Map<Timeline, Lsn> former = ownTimelines(instance);
             readOnly.makeWritable();
             instance.intents.write(
-                    Intent.of(Intent.Kind.REWIND, instance.version().majorText(), Map.of()));
+                    Intent.of(Intent.Kind.REWIND, instance.programs.version().majorText(), Map.of()));
             RemovedWal removed =
                     new RemovedWal(
                             instance,
@@ -197,7 +194,7 @@ public final class Rewind {
     private static @Nullable SourceHistory historyOf(
             PostgresInstance instance, ServerAddress source) {
         try (RemoteSession connection =
-                RemoteLogin.open(instance, SourceCheck.replication(instance, source))) {
+                instance.logins.open(instance.logins.replication(source))) {
             return SourceHistory.read(connection);
         } catch (SQLException e) {
             return null;
@@ -209,7 +206,7 @@ public final class Rewind {
     /// and needs no privilege.
     private static void writeWal(PostgresInstance instance, ServerAddress source) {
         try (RemoteSession connection =
-                RemoteLogin.open(instance, SourceCheck.target(instance, source))) {
+                instance.logins.open(instance.logins.asRewind(source))) {
             connection.rows(
                     "SELECT set_config('synchronous_commit', 'local', false), txid_current()");
         } catch (SQLException e) {
@@ -238,7 +235,7 @@ public final class Rewind {
         }
         TaskResult recovered = CrashRecovery.run(instance, memory);
         try {
-            instance.files.markStandby(instance.version());
+            instance.files.markStandby(instance.programs.version());
         } catch (IOException e) {
             return new TaskResult.Failed(
                     "could not mark the data directory as a standby: " + e, true);
@@ -250,10 +247,10 @@ public final class Rewind {
     /// primary.
     private static boolean restoresItself(PostgresInstance instance)
             throws IOException, InterruptedException {
-        PgVersion version = instance.version();
+        PgVersion version = instance.programs.version();
         boolean ownConfig = !instance.settings.configDir.equals(instance.data.root());
         return (version.atLeast(150_000) || (version.atLeast(130_000) && !ownConfig))
-                && !instance.configured("restore_command").isEmpty();
+                && !instance.programs.configured(instance.files.conf(), "restore_command").isEmpty();
     }
 
     private CommandResult rewind(
@@ -263,7 +260,7 @@ public final class Rewind {
             boolean restoresItself,
             RemovedWal removed)
             throws InterruptedException {
-        PgVersion version = instance.version();
+        PgVersion version = instance.programs.version();
         ArchiveCommands archive = new ArchiveCommands(instance);
         String restore =
                 RecoverySettings.standby(
@@ -349,7 +346,7 @@ public final class Rewind {
             try {
                 AbandonedWal.erase(instance, former);
                 instance.files.restoreBackups();
-                instance.files.markStandby(instance.version());
+                instance.files.markStandby(instance.programs.version());
                 Files.deleteIfExists(instance.data.file("promote"));
                 // pg_rewind has flushed everything else.
                 DurableFiles.sync(instance.data.root());
@@ -384,7 +381,7 @@ public final class Rewind {
         }
         boolean usable = instance.control.read(CONTROL_WAIT) != null;
         try {
-            boolean healthy = SourceCheck.refusal(instance, address) == null;
+            boolean healthy = instance.sources.refusal(address) == null;
             return new TaskResult.Failed(problem, usable && !healthy);
         } catch (SQLException e) {
             return new TaskResult.Failed(problem, usable);

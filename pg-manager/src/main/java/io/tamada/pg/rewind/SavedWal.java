@@ -6,7 +6,7 @@ import io.tamada.pg.data.DataRemoval;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.os.OwnUser;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

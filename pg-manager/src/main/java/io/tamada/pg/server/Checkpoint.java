@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.sql.PgVersion;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
@@ -33,11 +34,11 @@ public final class Checkpoint {
 
     /// Like [#run], and also writes unlogged tables where the server can, as a shutdown must.
     public static boolean beforeShutdown(
-            PostgresInstance instance, @Nullable Duration atMost, BooleanSupplier giveUp)
+            Sql.Target target, PgVersion version, @Nullable Duration atMost, BooleanSupplier giveUp)
             throws InterruptedException {
         return run(
-                instance.local(),
-                instance.data.version().atLeast(190_000)
+                target,
+                version.atLeast(190_000)
                         ? "CHECKPOINT (FLUSH_UNLOGGED)"
                         : "CHECKPOINT",
                 atMost,

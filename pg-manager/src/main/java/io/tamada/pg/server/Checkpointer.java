@@ -1,5 +1,7 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
@@ -36,6 +38,16 @@ public final class Checkpointer {
 
     private volatile boolean none;
 
+    private final DataDirectory data;
+    private final Postmaster postmaster;
+    private final KeptSession sql;
+
+    public Checkpointer(DataDirectory data, Postmaster postmaster, KeptSession sql) {
+        this.data = data;
+        this.postmaster = postmaster;
+        this.sql = sql;
+    }
+
     /// Records a server start: all its processes begin with these names.
     public void startsWith(String names) {
         behind = names.isEmpty();
@@ -61,25 +73,25 @@ public final class Checkpointer {
     }
 
     /// Checks whether the checkpointer has read the names that a session shows.
-    public boolean hasCaughtUp(PostgresInstance instance) throws SQLException {
-        boolean caughtUp = hasRead(instance);
+    public boolean hasCaughtUp() throws SQLException {
+        boolean caughtUp = hasRead();
         behind = !caughtUp;
         return caughtUp;
     }
 
     /// Checks whether the checkpointer has read the configuration that a session has.
-    public static boolean hasRead(PostgresInstance instance) throws SQLException {
+    public boolean hasRead() throws SQLException {
         try {
-            return "t".equals(instance.sql.one(HAS_READ))
+            return "t".equals(sql.one(HAS_READ))
                     || rests(
-                            instance.data.version().atLeast(100_000)
-                                    ? byWaitEvent(instance)
-                                    : byTitle(instance));
+                            data.version().atLeast(100_000)
+                                    ? byWaitEvent()
+                                    : byTitle());
         } catch (SQLException e) {
             if (!Sql.isStarting(e)) {
                 throw e;
             }
-            return rests(byTitle(instance));
+            return rests(byTitle());
         }
     }
 
@@ -88,12 +100,12 @@ public final class Checkpointer {
         return process != null && process.isSleeping() && process.children().isEmpty();
     }
 
-    private static @Nullable OsProcess byWaitEvent(PostgresInstance instance) throws SQLException {
-        String pid = instance.sql.one(RESTS);
+    private @Nullable OsProcess byWaitEvent() throws SQLException {
+        String pid = sql.one(RESTS);
         return pid == null ? null : OsProcess.of(Long.parseLong(pid));
     }
 
-    private static @Nullable OsProcess byTitle(PostgresInstance instance) {
-        return ServerProcesses.checkpointer(instance).stream().findFirst().orElse(null);
+    private @Nullable OsProcess byTitle() {
+        return ServerProcesses.checkpointer(postmaster).stream().findFirst().orElse(null);
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
@@ -47,14 +48,26 @@ public final class ClosedStandby {
     /// The last WAL receiver that was seen writing WAL. Between two segments it has no file open.
     private volatile @Nullable OsProcess streamed;
 
+    private final DataDirectory data;
+    private final ControlFile control;
+    private final Postmaster postmaster;
+    private final KeptSession sql;
+
+    public ClosedStandby(DataDirectory data, ControlFile control, Postmaster postmaster, KeptSession sql) {
+        this.data = data;
+        this.control = control;
+        this.postmaster = postmaster;
+        this.sql = sql;
+    }
+
     /// Examines a server that refuses connections.
     ///
     /// @return null while it is not consistent, replays the WAL that it started with, or may be
     ///   about to open
-    public @Nullable Wal examine(PostgresInstance instance, long nowNanos)
+    public @Nullable Wal examine(long nowNanos)
             throws InterruptedException {
         OsProcess startup =
-                instance.data.hasStandbySignal() ? ServerProcesses.listedStartup(instance) : null;
+                data.hasStandbySignal() ? ServerProcesses.listedStartup(postmaster) : null;
         if (startup == null) {
             return null;
         }
@@ -62,10 +75,10 @@ public final class ClosedStandby {
         Suspicion known = before != null && before.startup().equals(startup) ? before : null;
         boolean closed = known != null && known.closed();
         boolean waits = wait.isWaiting(startup);
-        OsProcess receiver = ServerProcesses.listedReceiver(instance);
+        OsProcess receiver = ServerProcesses.listedReceiver(postmaster);
         Wal wal =
                 closed || waits || receiver != null
-                        ? read(instance, startup, waits, streaming(receiver))
+                        ? read(startup, waits, streaming(receiver))
                         : null;
         if (closed) {
             return wal;
@@ -78,17 +91,17 @@ public final class ClosedStandby {
 
     /// Runs a query for a standby's WAL position, or returns the end of its WAL if it refuses
     /// connections.
-    public static Lsn position(PostgresInstance instance, String query)
+    public Lsn position(String query)
             throws SQLException, InterruptedException {
         try {
-            String position = instance.sql.one(query);
+            String position = sql.one(query);
             return position == null ? Lsn.ZERO : Lsn.parse(position);
         } catch (SQLException e) {
             if (!Sql.isStarting(e)) {
                 throw e;
             }
-            OsProcess startup = ServerProcesses.listedStartup(instance);
-            Wal wal = startup == null ? null : read(instance, startup, false, null);
+            OsProcess startup = ServerProcesses.listedStartup(postmaster);
+            Wal wal = startup == null ? null : read(startup, false, null);
             return wal == null ? Lsn.ZERO : wal.end();
         }
     }
@@ -104,13 +117,12 @@ public final class ClosedStandby {
     /// Returns null unless the WAL reaches a consistent state.
     ///
     /// @param waits whether replay has reached the end of the WAL
-    private static @Nullable Wal read(
-            PostgresInstance instance,
+    private @Nullable Wal read(
             OsProcess startup,
             boolean waits,
             @Nullable OsProcess receiver)
             throws InterruptedException {
-        ControlFile.Read read = instance.control.recent(CONTROL_WAIT);
+        ControlFile.Read read = control.recent(CONTROL_WAIT);
         Lsn consistent = read == null ? null : read.control().minRecoveryEnd();
         if (read == null
                 || consistent == null
@@ -123,11 +135,11 @@ public final class ClosedStandby {
         WalSegment current = open == null ? null : WalSegment.parse(open, read.segmentSize());
         Lsn replayed = current == null ? consistent : Lsn.max(consistent, current.start());
         try {
-            Timeline timeline = newestWithWal(instance, read);
-            Lsn end = endOnLater(instance, read, timeline, consistent);
+            Timeline timeline = newestWithWal(read);
+            Lsn end = endOnLater(read, timeline, consistent);
             if (end == null) {
                 timeline = read.control().latestTimeline();
-                end = end(instance, read, timeline, consistent);
+                end = end(read, timeline, consistent);
             }
             if (end == null || end.isBefore(consistent)) {
                 return null;
@@ -143,9 +155,9 @@ public final class ClosedStandby {
         }
     }
 
-    private static Timeline newestWithWal(PostgresInstance instance, ControlFile.Read read)
+    private Timeline newestWithWal(ControlFile.Read read)
             throws IOException {
-        return DataDirectory.names(instance.data.walDirectory(), _ -> true).stream()
+        return DataDirectory.names(data.walDirectory(), _ -> true).stream()
                 .flatMap(name -> Stream.ofNullable(WalSegment.parse(name, read.segmentSize())))
                 .map(WalSegment::timeline)
                 .reduce(read.control().latestTimeline(), (a, b) -> a.isBefore(b) ? b : a);
@@ -156,27 +168,27 @@ public final class ClosedStandby {
     ///
     /// @return null unless the standby has WAL of that timeline, and it continues the control
     ///   file's
-    private static @Nullable Lsn endOnLater(
-            PostgresInstance instance, ControlFile.Read read, Timeline later, Lsn consistent)
+    private @Nullable Lsn endOnLater(
+            ControlFile.Read read, Timeline later, Lsn consistent)
             throws IOException {
         Timeline own = read.control().latestTimeline();
         TimelineHistory history =
-                own.isBefore(later) ? instance.data.effectiveHistory(later) : null;
+                own.isBefore(later) ? data.effectiveHistory(later) : null;
         if (history == null
                 || history.switches().stream()
                         .noneMatch(fork ->
                                 fork.parent().equals(own) && !fork.at().isBefore(consistent))) {
             return null;
         }
-        Lsn end = end(instance, read, later, history.last().at());
+        Lsn end = end(read, later, history.last().at());
         return end != null && end.isAfter(history.last().at()) ? end : null;
     }
 
-    private static @Nullable Lsn end(
-            PostgresInstance instance, ControlFile.Read read, Timeline timeline, Lsn known)
+    private @Nullable Lsn end(
+            ControlFile.Read read, Timeline timeline, Lsn known)
             throws IOException {
         return new WalEnd(
-                        instance.data.walDirectory(), timeline, read.segmentSize(), read.pageSize())
+                        data.walDirectory(), timeline, read.segmentSize(), read.pageSize())
                 .after(known);
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.settings.Parameters;
 import java.io.IOException;
@@ -19,32 +20,29 @@ public final class LockFiles {
 
     private static final System.Logger LOG = System.getLogger(LockFiles.class.getName());
 
-    private final PostgresInstance instance;
+    private final DataDirectory data;
+    private final Postmaster postmaster;
 
-    public LockFiles(PostgresInstance instance) {
-        this.instance = instance;
+    public LockFiles(DataDirectory data, Postmaster postmaster) {
+        this.data = data;
+        this.postmaster = postmaster;
     }
 
     /// Removes a `postmaster.pid` that contains no PID. Any other is kept, because PostgreSQL uses
     /// it to check whether the old shared memory is still in use.
     public void releaseData() {
-        removeIf(instance.data.file("postmaster.pid"), LockFiles::hasNoPid);
+        removeIf(data.file("postmaster.pid"), LockFiles::hasNoPid);
     }
 
     /// Removes the lock files of the sockets that the server will create, unless they belong to
     /// another server.
-    public void releaseSockets(Parameters written) throws IOException, InterruptedException {
-        String parameter = "unix_socket_directories";
-        // Asking the server binary takes longer.
-        String own =
-                instance.autoConf.setsAny(Set.of(parameter))
-                        ? null
-                        : written.values().get(parameter);
-        String directories = own != null ? own : instance.configured(parameter);
-        String name = ".s.PGSQL." + instance.settings.listen.firstPort() + ".lock";
+    ///
+    /// @param directories the value of `unix_socket_directories`
+    public void releaseSockets(String directories, int port) {
+        String name = ".s.PGSQL." + port + ".lock";
         for (String directory : directories.split(",", -1)) {
             removeIf(
-                    instance.data.root().resolve(directory.strip().replace("\"", "")).resolve(name),
+                    data.root().resolve(directory.strip().replace("\"", "")).resolve(name),
                     lines -> hasNoPid(lines) || namesThisData(lines));
         }
     }
@@ -54,7 +52,7 @@ public final class LockFiles {
     }
 
     private boolean namesThisData(List<String> lines) {
-        return lines.size() > 1 && lines.get(1).equals(instance.data.root().toString());
+        return lines.size() > 1 && lines.get(1).equals(data.root().toString());
     }
 
     private void removeIf(Path file, Predicate<List<String>> abandoned) {
@@ -62,7 +60,7 @@ public final class LockFiles {
             String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
             // Read the file first: a server enters its data directory before it creates any lock
             // file.
-            if (abandoned.test(text.lines().toList()) && instance.postmaster.family().isEmpty()) {
+            if (abandoned.test(text.lines().toList()) && postmaster.family().isEmpty()) {
                 Files.delete(file);
                 LOG.log(System.Logger.Level.INFO, "Removed stale lock file {0}", file);
             }

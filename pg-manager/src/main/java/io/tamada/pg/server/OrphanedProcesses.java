@@ -1,5 +1,7 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.os.DataWriters;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.settings.Binaries;
@@ -12,30 +14,38 @@ import org.jspecify.annotations.Nullable;
 /// on the same data.
 public final class OrphanedProcesses {
 
-    private OrphanedProcesses() {}
+    private final DataDirectory data;
+    private final Binaries binaries;
+    private final DataWriters writers;
+
+    public OrphanedProcesses(DataDirectory data, Binaries binaries, DataWriters writers) {
+        this.data = data;
+        this.binaries = binaries;
+        this.writers = writers;
+    }
 
     /// Returns a message that names such a process; null if there is none.
-    public static @Nullable String on(PostgresInstance instance) {
-        List<OsProcess> found = unrecorded(instance);
-        found.addAll(instance.writers.alive());
-        return found.isEmpty() ? null : instance.writers.stillWriting(found.getFirst());
+    public @Nullable String on() {
+        List<OsProcess> found = unrecorded();
+        found.addAll(writers.alive());
+        return found.isEmpty() ? null : writers.stillWriting(found.getFirst());
     }
 
     /// Kills these processes. Use only when the data will be replaced anyway.
-    public static void end(PostgresInstance instance) throws InterruptedException {
-        boolean _ = instance.writers.kill();
-        for (OsProcess process : unrecorded(instance)) {
+    public void end() throws InterruptedException {
+        boolean _ = writers.kill();
+        for (OsProcess process : unrecorded()) {
             process.signal(Signal.KILL);
             boolean _ = process.awaitExit(Binaries.QUICK);
         }
     }
 
     /// Patroni and earlier releases leave no record, so only these two can be found.
-    private static List<OsProcess> unrecorded(PostgresInstance instance) {
-        Path root = instance.data.root();
+    private List<OsProcess> unrecorded() {
+        Path root = data.root();
         List<OsProcess> found = new ArrayList<>();
         for (String program : List.of("pg_rewind", "pg_basebackup")) {
-            String name = Path.of(instance.binaries.name(program)).getFileName().toString();
+            String name = Path.of(binaries.name(program)).getFileName().toString();
             found.addAll(
                     OsProcess.withArgument(name, List.of(root.toString(), "--pgdata=" + root)));
         }

@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.os.FileId;
@@ -33,6 +34,7 @@ public final class Postmaster {
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Duration KILL_WAIT = Duration.ofSeconds(5);
 
+    private final Binaries binaries;
     private final Path root;
     private final Path recordFile;
 
@@ -65,21 +67,23 @@ public final class Postmaster {
     /// @param fault why the data directory cannot be used to manage it; null if it can
     public record Running(OsProcess process, PostmasterFile file, @Nullable String fault) {}
 
-    public Postmaster(DataDirectory data, String programName) {
+    public Postmaster(DataDirectory data, Binaries binaries) {
         root = data.root();
         recordFile = RuntimeFiles.server(root);
-        addProgram(programName);
+        this.binaries = binaries;
+        addProgram();
     }
 
     /// A running server keeps the name that was configured when it started.
-    void addProgram(String name) {
-        programs.add(name);
+    private void addProgram() {
+        programs.add(binaries.name("postgres"));
     }
 
     // ---- observing
 
     /// Returns the postmaster that is held, or else the one in the PID file; null if there is none.
     public synchronized @Nullable Running find() {
+        addProgram();
         if (!recalled) {
             recalled = true;
             held = ServerRecord.recall(root, programs);
@@ -132,7 +136,7 @@ public final class Postmaster {
     }
 
     /// Returns the PID file with the server's address. It is never that of another server.
-    @Nullable PostmasterFile file() {
+    public @Nullable PostmasterFile file() {
         PostmasterFile file = PostmasterFile.read(root);
         ServerRecord record = held;
         return record == null || names(file, record.server().postmaster()) ? file : lastFile;

@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
@@ -25,9 +26,17 @@ public final class PublishedAddress {
 
     private @Nullable Published last;
 
+    private final DataDirectory data;
+    private final Postmaster postmaster;
+
+    public PublishedAddress(DataDirectory data, Postmaster postmaster) {
+        this.data = data;
+        this.postmaster = postmaster;
+    }
+
     /// Returns the address to publish under these settings, which need not be applied yet.
-    public synchronized ServerAddress of(PostgresInstance instance, ServerSettings settings) {
-        ServerAddress listening = listening(instance);
+    public synchronized ServerAddress of(ServerSettings settings) {
+        ServerAddress listening = listening();
         if (listening == null) {
             last = null;
             return settings.connectAddress;
@@ -81,8 +90,8 @@ public final class PublishedAddress {
     }
 
     /// Returns null if no server listens on TCP.
-    private static @Nullable ServerAddress listening(PostgresInstance instance) {
-        Postmaster.Running running = instance.postmaster.find();
+    private @Nullable ServerAddress listening() {
+        Postmaster.Running running = postmaster.find();
         if (running == null || running.file().listenAddress().isEmpty()) {
             return null;
         }
@@ -92,7 +101,7 @@ public final class PublishedAddress {
                         running.file().listenAddress(), Integer.toString(running.file().port()));
         try {
             Matcher option =
-                    OPTION.matcher(Files.readString(instance.data.file("postmaster.opts")));
+                    OPTION.matcher(Files.readString(data.file("postmaster.opts")));
             ServerAddress all =
                     option.find() ? new ServerAddress(option.group(1), first.port()) : first;
             return hosts(all).contains(first.host()) ? all : first;

@@ -1,5 +1,7 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.ServerMessages;
 import java.io.IOException;
@@ -37,6 +39,19 @@ public final class ServerLog {
     private ServerLog(Path file, long start) {
         this.file = file;
         this.start = start;
+    }
+
+    /// Returns the file that receives the server's output until its logging collector starts.
+    public static Path file(ServerSettings settings, DataDirectory data) {
+        if (settings.serverLog != null) {
+            return settings.serverLog;
+        }
+        Path sibling = data.root().resolveSibling(data.root().getFileName() + ".log");
+        boolean usable =
+                Files.exists(sibling)
+                        ? Files.isWritable(sibling) && Files.isRegularFile(sibling)
+                        : Files.isWritable(sibling.toAbsolutePath().getParent());
+        return usable ? sibling : data.file("postmaster.log");
     }
 
     /// Opens the log at its current end. A large file is rotated first.

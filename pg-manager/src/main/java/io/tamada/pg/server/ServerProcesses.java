@@ -30,13 +30,13 @@ public final class ServerProcesses {
     private ServerProcesses() {}
 
     /// The startup process with the command that it runs, if any.
-    public static List<OsProcess> startup(PostgresInstance instance) {
-        return withDescendants(matching(instance, STARTUP));
+    public static List<OsProcess> startup(Postmaster postmaster) {
+        return withDescendants(matching(postmaster, STARTUP));
     }
 
     /// The startup process, without a scan of all processes; null if it was not found this time.
-    public static @Nullable OsProcess listedStartup(PostgresInstance instance) {
-        return listed(instance, STARTUP);
+    public static @Nullable OsProcess listedStartup(Postmaster postmaster) {
+        return listed(postmaster, STARTUP);
     }
 
     /// The same for a postmaster that is already known.
@@ -44,12 +44,12 @@ public final class ServerProcesses {
         return listed(postmaster, STARTUP);
     }
 
-    static @Nullable OsProcess listedReceiver(PostgresInstance instance) {
-        return listed(instance, RECEIVER);
+    static @Nullable OsProcess listedReceiver(Postmaster postmaster) {
+        return listed(postmaster, RECEIVER);
     }
 
-    private static @Nullable OsProcess listed(PostgresInstance instance, Pattern title) {
-        Postmaster.Running running = instance.postmaster.find();
+    private static @Nullable OsProcess listed(Postmaster postmaster, Pattern title) {
+        Postmaster.Running running = postmaster.find();
         return running == null ? null : listed(running.process(), title);
     }
 
@@ -60,26 +60,26 @@ public final class ServerProcesses {
                 .orElse(null);
     }
 
-    public static List<OsProcess> checkpointer(PostgresInstance instance) {
-        return withDescendants(matching(instance, CHECKPOINTER));
+    public static List<OsProcess> checkpointer(Postmaster postmaster) {
+        return withDescendants(matching(postmaster, CHECKPOINTER));
     }
 
-    public static List<OsProcess> archiver(PostgresInstance instance) {
-        return matching(instance, ARCHIVER);
+    public static List<OsProcess> archiver(Postmaster postmaster) {
+        return matching(postmaster, ARCHIVER);
     }
 
     /// Whether there is a WAL receiver that is not writing WAL.
-    public static boolean hasIdleReceiver(PostgresInstance instance) {
-        return matching(instance, RECEIVER).stream().anyMatch(OpenWal::hasNone);
+    public static boolean hasIdleReceiver(Postmaster postmaster) {
+        return matching(postmaster, RECEIVER).stream().anyMatch(OpenWal::hasNone);
     }
 
-    public static List<OsProcess> senders(PostgresInstance instance) {
-        return matching(instance, SENDER);
+    public static List<OsProcess> senders(Postmaster postmaster) {
+        return matching(postmaster, SENDER);
     }
 
     /// The postmaster and all its descendants.
-    public static List<OsProcess> all(PostgresInstance instance) {
-        Postmaster.Running running = instance.postmaster.find();
+    public static List<OsProcess> all(Postmaster postmaster) {
+        Postmaster.Running running = postmaster.find();
         return running == null ? List.of() : withDescendants(List.of(running.process()));
     }
 
@@ -111,8 +111,8 @@ public final class ServerProcesses {
 
     /// Returns the processes for which a shutdown waits from its start. The postmaster and the
     /// logger also work for each client that is refused.
-    public static List<OsProcess> awaitedByShutdown(PostgresInstance instance) {
-        Postmaster.Running running = instance.postmaster.find();
+    public static List<OsProcess> awaitedByShutdown(Postmaster postmaster) {
+        Postmaster.Running running = postmaster.find();
         return running == null
                 ? List.of()
                 : running.process().children().stream()
@@ -133,8 +133,8 @@ public final class ServerProcesses {
         return m.find() ? m.group(1) : null;
     }
 
-    private static List<OsProcess> matching(PostgresInstance instance, Pattern title) {
-        Postmaster.Running running = instance.postmaster.find();
+    private static List<OsProcess> matching(Postmaster postmaster, Pattern title) {
+        Postmaster.Running running = postmaster.find();
         return running == null
                 ? List.of()
                 : running.process().children().stream()

@@ -14,8 +14,6 @@ public final class ServerRuntimeState {
     public final ServerRun run = new ServerRun();
     public final DataCreation creation = new DataCreation();
     public final TaskProblems taskProblems = new TaskProblems();
-    public final Checkpointer checkpointer = new Checkpointer();
-    public final ClosedStandby closed = new ClosedStandby();
     public final Fences fences = new Fences();
     public final HostFaults hostFaults = new HostFaults();
 }

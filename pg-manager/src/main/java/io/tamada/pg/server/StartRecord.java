@@ -1,5 +1,7 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.MemberName;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.ConfigDocument;
@@ -49,11 +51,11 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
     }
 
     /// Returns null if there is none. A clone or a rewind brings the record of another member.
-    public static @Nullable StartRecord read(PostgresInstance instance) {
+    public static @Nullable StartRecord read(DataDirectory data, MemberName name) {
         try {
             ConfigDocument file =
-                    ConfigDocument.of(Json.parseObject(Files.readString(instance.data.file(FILE))));
-            if (!instance.settings.name.value().equals(file.at("member"))) {
+                    ConfigDocument.of(Json.parseObject(Files.readString(data.file(FILE))));
+            if (!name.value().equals(file.at("member"))) {
                 return null;
             }
             List<String> settings = lines(file.at("fallback", "settings"));
@@ -71,20 +73,20 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
     }
 
     /// Whether another member's server was the last to run on this data, as in a disk snapshot.
-    public static boolean isOfAnother(PostgresInstance instance) {
+    public static boolean isOfAnother(DataDirectory data, MemberName name) {
         try {
-            return Json.parseObject(Files.readString(instance.data.file(FILE))).get("member")
+            return Json.parseObject(Files.readString(data.file(FILE))).get("member")
                             instanceof String member
-                    && !member.equals(instance.settings.name.value());
+                    && !member.equals(name.value());
         } catch (IOException | JsonException _) {
             return false;
         }
     }
 
     /// A failure is only logged: the server runs without this file.
-    public void write(PostgresInstance instance) {
+    public void write(DataDirectory data, MemberName name) {
         Map<String, Object> file = new LinkedHashMap<>();
-        file.put("member", instance.settings.name.value());
+        file.put("member", name.value());
         file.put("started", tree(started));
         if (fallback != null) {
             file.put(
@@ -100,14 +102,14 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
         }
         try {
             DurableFiles.write(
-                    instance.data.file(FILE),
+                    data.file(FILE),
                     Json.compact(file),
-                    DurableFiles.permissionsIn(instance.data.root()));
+                    DurableFiles.permissionsIn(data.root()));
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Could not write {0}: {1}",
-                    instance.data.file(FILE),
+                    data.file(FILE),
                     e.toString());
         }
     }

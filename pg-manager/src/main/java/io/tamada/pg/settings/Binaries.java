@@ -1,5 +1,6 @@
 package io.tamada.pg.settings;
 
+import java.util.function.Supplier;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
@@ -16,28 +17,32 @@ public final class Binaries {
 
     public static final Duration QUICK = Duration.ofSeconds(10);
 
-    private final @Nullable Path binDir;
-    private final Map<String, String> names;
-    private volatile @Nullable PgVersion version;
+    private final Supplier<ServerSettings> settings;
+    private volatile @Nullable Known known;
 
-    public Binaries(ServerSettings settings) {
-        binDir = settings.binDir;
-        names = settings.binNames;
+    /// The version holds until the settings are replaced.
+    private record Known(ServerSettings settings, PgVersion version) {}
+
+    /// @param settings returns the current settings
+    public Binaries(Supplier<ServerSettings> settings) {
+        this.settings = settings;
     }
 
     /// Returns the path of a binary, or only its name if it is looked up on the PATH.
     public String path(String program) {
-        String name = names.getOrDefault(program, program);
+        String name = name(program);
+        Path binDir = settings.get().binDir;
         return binDir == null ? name : binDir.resolve(name).toString();
     }
 
     public String name(String program) {
-        return names.getOrDefault(program, program);
+        return settings.get().binNames.getOrDefault(program, program);
     }
 
     /// Returns null if the binary is executable, otherwise the problem and its remedy.
     public @Nullable String missing(String program) {
-        String name = names.getOrDefault(program, program);
+        String name = name(program);
+        Path binDir = settings.get().binDir;
         if (binDir != null) {
             return Files.isExecutable(binDir.resolve(name))
                     ? null
@@ -62,16 +67,19 @@ public final class Binaries {
 
     /// The version of `postgres`; unknown when it cannot be run.
     public PgVersion version(CommandRunner runner) throws InterruptedException {
-        PgVersion known = version;
-        return known != null ? known : versionNow(runner);
+        Known last = known;
+        return last != null && last.settings().equals(settings.get())
+                ? last.version()
+                : versionNow(runner);
     }
 
     /// Reads the version again, because the binaries may have been replaced.
     public PgVersion versionNow(CommandRunner runner) throws InterruptedException {
+        ServerSettings current = settings.get();
         CommandResult result = runner.run(Command.of(path("postgres"), "--version"), QUICK);
         PgVersion found = result.succeeded() ? PgVersion.parse(result.out()) : PgVersion.UNKNOWN;
         if (found.isKnown()) {
-            version = found;
+            known = new Known(current, found);
         }
         return found;
     }

@@ -6,8 +6,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.format.SourceHistory;
-import io.tamada.pg.login.RemoteLogin;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.RemoteSession;
@@ -100,14 +99,14 @@ public final class LastUpstream {
         if (address == null) {
             return false;
         }
-        Sql.Target target = SourceCheck.replication(instance, address).withTimeout(by.remaining());
-        try (RemoteSession session = RemoteLogin.open(instance, target)) {
+        Sql.Target target = instance.logins.replication(address).withTimeout(by.remaining());
+        try (RemoteSession session = instance.logins.open(target)) {
             ControlData own = instance.control.ifKnown(by.remaining());
             return (own == null
                             || own.systemId()
                                     .value()
                                     .equals(SourceHistory.Identity.of(session).systemId()))
-                    && (SourceCheck.refusal(instance, address, session) == null
+                    && (instance.sources.refusal(address, session) == null
                             || receivesWal(instance, address, by));
         } catch (SQLException e) {
             // A server without an access rule for this host does not have it as a member. One that
@@ -121,8 +120,8 @@ public final class LastUpstream {
     /// Only a role that may run SQL can tell, and Patroni needs no such login between standbys.
     private static boolean receivesWal(
             PostgresInstance instance, ServerAddress address, Deadline by) {
-        Sql.Target target = SourceCheck.target(instance, address).withTimeout(by.remaining());
-        try (RemoteSession session = RemoteLogin.open(instance, target)) {
+        Sql.Target target = instance.logins.asRewind(address).withTimeout(by.remaining());
+        try (RemoteSession session = instance.logins.open(target)) {
             return !"0".equals(session.one("SELECT count(*) FROM pg_stat_wal_receiver"));
         } catch (SQLException e) {
             return true;

@@ -1,10 +1,11 @@
 package io.tamada.pg.source;
 
+import io.tamada.pg.sql.DriverSession;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.login.Logins;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
-import io.tamada.pg.login.LibpqSession;
-import io.tamada.pg.login.RemoteLogin;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.RemoteSession;
@@ -34,23 +35,25 @@ public final class LoginRehearsal {
     /// The SQLSTATE for a login that the client has no means to make.
     private static final String NO_LOGIN = "08004";
 
-    private final PostgresInstance instance;
+    private final ServerSettings settings;
+    private final Logins logins;
+    private final Binaries binaries;
 
     /// @param postgresql the effective `postgresql` section
     public LoginRehearsal(String scope, MemberName name, ConfigDocument postgresql) {
-        this(
-                PostgresInstance.detached(
-                        ServerSettings.of(scope, name, postgresql, ConfigDocument.EMPTY)));
+        this(ServerSettings.of(scope, name, postgresql, ConfigDocument.EMPTY));
     }
 
-    public LoginRehearsal(PostgresInstance instance) {
-        this.instance = instance;
+    public LoginRehearsal(ServerSettings settings) {
+        this.settings = settings;
+        logins = Logins.of(settings);
+        binaries = new Binaries(() -> settings);
     }
 
     /// Whether a promotion changes the access rules, so that a login to a standby proves nothing.
     public boolean rulesDependOnRole() {
-        return !instance.settings.hba.byRole().isEmpty()
-                || !instance.settings.ident.byRole().isEmpty();
+        return !settings.hba.byRole().isEmpty()
+                || !settings.ident.byRole().isEmpty();
     }
 
     /// Connects as the agent does to its own server.
@@ -60,7 +63,7 @@ public final class LoginRehearsal {
 
     /// Whether `psql` can make the login of [#superuser].
     public boolean libpqAdmitsSuperuser(String host, int port) {
-        try (RemoteSession _ = LibpqSession.open(instance, superuserAt(host, port))) {
+        try (RemoteSession _ = logins.openWithLibpq(superuserAt(host, port))) {
             return true;
         } catch (SQLException _) {
             return false;
@@ -68,10 +71,10 @@ public final class LoginRehearsal {
     }
 
     private Sql.Target superuserAt(String host, int port) {
-        return instance.target(
+        return logins.target(
                         new ServerAddress(host, Integer.toString(port)),
-                        instance.settings.superuser,
-                        instance.settings.database)
+                        settings.superuser,
+                        settings.database)
                 .withTimeout(Duration.ofSeconds(15));
     }
 
@@ -83,7 +86,7 @@ public final class LoginRehearsal {
     public void replicate(ServerAddress address) throws SQLException {
         var _ =
                 attempt(
-                        SourceCheck.replication(instance, address)
+                        logins.replication(address)
                                 .withTimeout(Duration.ofSeconds(15)),
                         session -> session.one("IDENTIFY_SYSTEM"));
     }
@@ -92,25 +95,25 @@ public final class LoginRehearsal {
     ///
     /// @return how the server differs; null if it may be the expected one
     public @Nullable String replicate(ExpectedServer server) throws SQLException {
-        if (instance.settings.replication.password() != null
-                && !Pgpass.isWritable(instance.settings.pgpass)) {
+        if (settings.replication.password() != null
+                && !Pgpass.isWritable(settings.pgpass)) {
             throw new SQLException(
-                    "postgresql.pgpass: cannot write " + instance.settings.pgpass, NO_LOGIN);
+                    "postgresql.pgpass: cannot write " + settings.pgpass, NO_LOGIN);
         }
-        return attempt(SourceCheck.replication(instance, address(server)), server::differenceFrom);
+        return attempt(logins.replication(address(server)), server::differenceFrom);
     }
 
     /// Logs in as `pg_rewind` does.
     ///
     /// @return how the server differs; null if it may be the expected one
     public @Nullable String rewind(ExpectedServer server) throws SQLException {
-        String missing = instance.binaries.missing("pg_rewind");
+        String missing = binaries.missing("pg_rewind");
         if (missing != null) {
             throw new SQLException(missing, NO_LOGIN);
         }
         String millis =
                 attempt(
-                        SourceCheck.target(instance, address(server)),
+                        logins.asRewind(address(server)),
                         session -> session.one(AS_REWIND));
         Instant started = server.started();
         return millis != null
@@ -137,13 +140,13 @@ public final class LoginRehearsal {
     /// key files, revocation lists and variables.
     private @Nullable String attempt(Sql.Target target, Query query) throws SQLException {
         String result;
-        try (RemoteSession session = RemoteLogin.open(instance, target)) {
+        try (RemoteSession session = logins.open(target)) {
             result = query.run(session);
-            if (session instanceof LibpqSession || instance.binaries.missing("psql") != null) {
+            if (!(session instanceof DriverSession) || binaries.missing("psql") != null) {
                 return result;
             }
         }
-        LibpqSession.open(instance, target).close();
+        logins.openWithLibpq(target).close();
         return result;
     }
 

@@ -1,13 +1,14 @@
 package io.tamada.pg.source;
 
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.login.Logins;
+import java.util.function.Supplier;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.format.SourceHistory;
-import io.tamada.pg.login.LibpqSession;
-import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.server.Checkpoint;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.DriverSession;
 import io.tamada.pg.sql.RemoteSession;
@@ -29,25 +30,19 @@ public final class SourceCheck {
             "SELECT timeline_id = ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int"
                     + " FROM pg_control_checkpoint()";
 
-    private SourceCheck() {}
+    private final Supplier<ServerSettings> settings;
+    private final Logins logins;
 
-    public static Sql.Target replication(PostgresInstance instance, ServerAddress address) {
-        // The server ignores the name. The WAL receiver looks it up in a password file.
-        return instance.target(address, instance.settings.replication, "replication")
-                .replicating(Sql.Replication.PHYSICAL);
-    }
-
-    /// Returns the connection target for the rewind role.
-    public static Sql.Target target(PostgresInstance instance, ServerAddress address) {
-        return instance.target(address, instance.rewindRole(), instance.settings.database)
-                .writable();
+    /// @param settings returns the current settings
+    public SourceCheck(Supplier<ServerSettings> settings, Logins logins) {
+        this.settings = settings;
+        this.logins = logins;
     }
 
     /// Checks that the member from which a task copies is still at its address.
     ///
     /// @return null unless a server of another cluster has answered
-    public static @Nullable String stranger(
-            PostgresInstance instance, PostgresTask task, @Nullable SystemId cluster) {
+    public @Nullable String stranger(PostgresTask task, @Nullable SystemId cluster) {
         Upstream source =
                 switch (task) {
                     case PostgresTask.Clone(Upstream from, _) -> from;
@@ -58,13 +53,13 @@ public final class SourceCheck {
                 };
         ServerAddress address =
                 source instanceof Upstream.Member
-                        ? RecoverySettings.address(source, instance.settings)
+                        ? RecoverySettings.address(source, settings.get())
                         : null;
         if (cluster == null || address == null) {
             return null;
         }
         try (RemoteSession connection =
-                RemoteLogin.open(instance, replication(instance, address))) {
+                logins.open(logins.replication(address))) {
             String found = SourceHistory.Identity.of(connection).systemId();
             return found.equals(cluster.value())
                     ? null
@@ -78,12 +73,12 @@ public final class SourceCheck {
 
     /// Selects the primary among several hosts, because a standby may not know the newest timeline.
     /// Returns all hosts if none is a primary.
-    public static ServerAddress primaryOf(PostgresInstance instance, ServerAddress address) {
+    public ServerAddress primaryOf(ServerAddress address) {
         List<ServerAddress> each = address.each();
         if (each.size() > 1) {
             for (ServerAddress one : each) {
                 try {
-                    if (refusal(instance, one) == null) {
+                    if (refusal(one) == null) {
                         return one;
                     }
                 } catch (SQLException e) {
@@ -95,26 +90,24 @@ public final class SourceCheck {
     }
 
     /// Returns null if the server is a primary, otherwise why it cannot be used.
-    public static @Nullable String refusal(PostgresInstance instance, ServerAddress address)
+    public @Nullable String refusal(ServerAddress address)
             throws SQLException {
         try (RemoteSession connection =
-                RemoteLogin.open(instance, replication(instance, address))) {
-            return refusal(instance, address, connection);
+                logins.open(logins.replication(address))) {
+            return refusal(address, connection);
         }
     }
 
-    public static @Nullable String refusal(
-            PostgresInstance instance, ServerAddress address, RemoteSession replication)
+    public @Nullable String refusal(ServerAddress address, RemoteSession replication)
             throws SQLException {
-        return isInRecovery(instance, address, replication)
+        return isInRecovery(address, replication)
                 ? "the source " + address.urlForm() + " is in recovery"
                 : null;
     }
 
     /// A replication connection accepts `SHOW` since PostgreSQL 10. If the result is ambiguous,
     /// queries as the rewind role, provided that it may log in.
-    private static boolean isInRecovery(
-            PostgresInstance instance, ServerAddress address, RemoteSession replication)
+    private boolean isInRecovery(ServerAddress address, RemoteSession replication)
             throws SQLException {
         int major = replication.major();
         if (major >= 14) {
@@ -123,7 +116,7 @@ public final class SourceCheck {
         if (major >= 10 && "off".equals(replication.one("SHOW default_transaction_read_only"))) {
             return "on".equals(replication.one("SHOW transaction_read_only"));
         }
-        try (RemoteSession connection = RemoteLogin.open(instance, target(instance, address))) {
+        try (RemoteSession connection = logins.open(logins.asRewind(address))) {
             return "t".equals(connection.one("SELECT pg_is_in_recovery()"));
         } catch (SQLException e) {
             if (Sql.isLoginRefused(e)) {
@@ -137,9 +130,9 @@ public final class SourceCheck {
     /// use the wrong divergence point. Runs a checkpoint if the role is allowed to.
     ///
     /// @return null if the source is ready, otherwise the reason
-    public static @Nullable String notCheckpointed(PostgresInstance instance, ServerAddress address)
+    public @Nullable String notCheckpointed(ServerAddress address)
             throws SQLException, InterruptedException {
-        try (RemoteSession connection = RemoteLogin.open(instance, target(instance, address))) {
+        try (RemoteSession connection = logins.open(logins.asRewind(address))) {
             if (!"f".equals(connection.one("SELECT pg_is_in_recovery()"))) {
                 return "the source " + address.urlForm() + " is in recovery";
             }
@@ -151,7 +144,7 @@ public final class SourceCheck {
                             .equals(
                                     connection.one(
                                             "SELECT rolsuper FROM pg_roles WHERE rolname = current_user"));
-            if (superuser && checkpoint(instance, address, connection)) {
+            if (superuser && checkpoint(address, connection)) {
                 return null;
             }
         }
@@ -161,15 +154,14 @@ public final class SourceCheck {
     }
 
     /// Uses another session of the same kind, with a longer timeout.
-    private static boolean checkpoint(
-            PostgresInstance instance, ServerAddress address, RemoteSession like)
+    private boolean checkpoint(ServerAddress address, RemoteSession like)
             throws SQLException, InterruptedException {
         Duration timeout = Duration.ofMinutes(30);
         if (like instanceof DriverSession) {
-            return Checkpoint.run(target(instance, address), timeout, () -> !responds(like));
+            return Checkpoint.run(logins.asRewind(address), timeout, () -> !responds(like));
         }
         try (RemoteSession session =
-                LibpqSession.open(instance, target(instance, address).withTimeout(timeout))) {
+                logins.openWithLibpq(logins.asRewind(address).withTimeout(timeout))) {
             session.rows("CHECKPOINT");
             return true;
         }

@@ -4,8 +4,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.SourceHistory;
-import io.tamada.pg.login.RemoteLogin;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.source.SourceCheck;
@@ -74,7 +73,7 @@ final class PreparedRecovery {
             return null;
         }
         for (String target : TARGETS) {
-            if (!(modern ? instance.configured(target) : instance.files.recoverySetting(target))
+            if (!(modern ? instance.programs.configured(instance.files.conf(), target) : instance.files.recoverySetting(target))
                     .isEmpty()) {
                 return target;
             }
@@ -92,11 +91,11 @@ final class PreparedRecovery {
             return false;
         }
         try (RemoteSession session =
-                RemoteLogin.open(instance, SourceCheck.replication(instance, address))) {
+                instance.logins.open(instance.logins.replication(address))) {
             SourceHistory.Identity theirs = SourceHistory.Identity.of(session);
             return theirs.systemId().equals(own.control().systemId().value())
                     && theirs.timeline().value() > own.control().latestTimeline().value()
-                    && (!asPrimary || SourceCheck.refusal(instance, address, session) == null);
+                    && (!asPrimary || instance.sources.refusal(address, session) == null);
         }
     }
 }

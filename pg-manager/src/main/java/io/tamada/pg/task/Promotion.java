@@ -17,7 +17,7 @@ import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.Changes;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
@@ -189,7 +189,7 @@ public final class Promotion {
         try {
             configuration.changeRole(MemberRole.PROMOTED);
             ProgressMeter meter =
-                    ProgressMeter.ofWork(time, () -> ServerProcesses.startup(instance));
+                    ProgressMeter.ofWork(time, () -> ServerProcesses.startup(instance.postmaster));
             Deadline conflicts = Deadline.after(time, CONFLICT_WAIT);
             ReplayBlockers blockers = new ReplayBlockers(time);
             while (inRecovery(instance)) {

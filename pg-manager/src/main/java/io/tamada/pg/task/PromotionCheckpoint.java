@@ -6,7 +6,7 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Checkpoint;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerProcesses;
@@ -47,10 +47,10 @@ public final class PromotionCheckpoint {
         boolean done = false;
         try {
             ProgressMeter meter =
-                    ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(instance));
+                    ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(instance.postmaster));
             done =
                     Checkpoint.run(
-                            instance.local(),
+                            instance.logins.local(),
                             null,
                             () -> {
                                 stalled = meter.hasStalledFor(STALL);

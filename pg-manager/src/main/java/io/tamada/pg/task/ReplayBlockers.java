@@ -6,7 +6,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.timeline.HistoryFiles;
@@ -109,7 +109,7 @@ public final class ReplayBlockers {
 
     /// On a busy host, the startup process may still wait for a CPU when its time has come.
     private static boolean hasLooked(PostgresInstance instance) {
-        OsProcess startup = ServerProcesses.listedStartup(instance);
+        OsProcess startup = ServerProcesses.listedStartup(instance.postmaster);
         return startup == null || startup.isSleeping();
     }
 

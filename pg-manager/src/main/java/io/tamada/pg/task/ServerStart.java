@@ -1,5 +1,7 @@
 package io.tamada.pg.task;
 
+import java.util.Set;
+import io.tamada.pg.server.ServerStatus;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.TaskResult;
@@ -11,14 +13,13 @@ import io.tamada.pg.archive.UnmarkedSegments;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.data.CopyMark;
 import io.tamada.pg.data.StartObstacles;
-import io.tamada.pg.login.TemporaryLogin;
 import io.tamada.pg.os.DetachedLauncher;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.LockFiles;
 import io.tamada.pg.server.OrphanedProcesses;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerRole;
@@ -86,12 +87,12 @@ public final class ServerStart {
         if (running != null) {
             return awaitReady(instance, running.process(), null, by);
         }
-        String left = OrphanedProcesses.on(instance);
+        String left = instance.orphans.on();
         if (left != null) {
             return failed(left, true);
         }
         instance.writers.forget();
-        String obstacle = instance.obstacle();
+        String obstacle = instance.programs.obstacle();
         if (obstacle == null) {
             obstacle = instance.unwritable();
         }
@@ -138,12 +139,12 @@ public final class ServerStart {
             instance.data.closeToOthers();
             ResentSegment.completeBeforeStart(instance.data);
             Parameters parameters = write(instance, mode);
-            TemporaryLogin.remove(instance);
+            instance.logins.removeTemporaryRule();
             makeDirectories(instance, parameters);
-            LockFiles locks = new LockFiles(instance);
+            LockFiles locks = new LockFiles(instance.data, instance.postmaster);
             locks.releaseData();
-            locks.releaseSockets(parameters);
-            ServerLog log = ServerLog.openAt(instance.serverLog());
+            locks.releaseSockets(socketDirectories(instance, parameters), instance.settings.listen.firstPort());
+            ServerLog log = ServerLog.openAt(ServerLog.file(instance.settings, instance.data));
             OsProcess process = launch(instance, parameters, fence);
             if (process == null) {
                 return died(log);
@@ -166,7 +167,7 @@ public final class ServerStart {
 
     private Parameters write(PostgresInstance instance, Mode mode)
             throws IOException, InterruptedException {
-        PgVersion version = instance.version();
+        PgVersion version = instance.programs.version();
         memory.files.rewriteBegins();
         return switch (mode) {
             case Mode.Primary() -> {
@@ -214,7 +215,7 @@ public final class ServerStart {
             // statistics.
             boolean _ =
                     instance.data
-                            .file(instance.configured("stats_temp_directory"))
+                            .file(instance.programs.configured(instance.files.conf(), "stats_temp_directory"))
                             .toFile()
                             .mkdirs();
         }
@@ -253,7 +254,7 @@ public final class ServerStart {
                                     DetachedLauncher.launch(
                                             argv,
                                             instance.data.root(),
-                                            instance.serverLog(),
+                                            ServerLog.file(instance.settings, instance.data),
                                             environment));
                     if (process != null) {
                         changes.watchPostmaster(process);
@@ -275,7 +276,7 @@ public final class ServerStart {
                 return died(log);
             }
             Postmaster.Running running = instance.postmaster.find();
-            String status = running == null ? "" : instance.status(running.file());
+            String status = running == null ? "" : ServerStatus.of(running.file(), instance.data.version(), instance.sql);
             if (status.equals("ready") || status.equals("standby")) {
                 memory.run.started(process);
                 changes.notifyListeners();
@@ -285,7 +286,7 @@ public final class ServerStart {
                 return new TaskResult.StillStarting();
             }
             if (examine.hasPassed() && !memory.creation.isBootstrapping()) {
-                if (memory.closed.examine(instance, time.nanos()) != null) {
+                if (instance.closed.examine(time.nanos()) != null) {
                     return new TaskResult.StillStarting();
                 }
                 examine = Deadline.after(time, EXAMINE);
@@ -304,5 +305,16 @@ public final class ServerStart {
         memory.hostFaults.record(HostFaults.Subject.START, null);
         memory.run.failedToStart(problem);
         return new TaskResult.Failed(problem, retry);
+    }
+
+    private static String socketDirectories(PostgresInstance instance, Parameters written)
+            throws IOException, InterruptedException {
+        String parameter = "unix_socket_directories";
+        // Asking the server binary takes longer.
+        String own =
+                instance.autoConf.setsAny(Set.of(parameter))
+                        ? null
+                        : written.values().get(parameter);
+        return own != null ? own : instance.programs.configured(instance.files.conf(), parameter);
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.pg.task;
 
+import io.tamada.pg.server.ServerStatus;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PostgresState;
@@ -18,7 +19,7 @@ import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Checkpoint;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
@@ -147,7 +148,7 @@ public final class ServerStop {
         if (running == null) {
             return instance.postmaster.killOrphans() ? TaskResult.success() : NOT_STOPPED;
         }
-        boolean ready = instance.status(running.file()).equals("ready");
+        boolean ready = ServerStatus.of(running.file(), instance.data.version(), instance.sql).equals("ready");
         if (how.checkpoint() && how.mode() == Mode.FAST && ready) {
             progress.detail("checkpoint");
             checkpoint(instance, how.checkpointWithin());
@@ -181,14 +182,13 @@ public final class ServerStop {
             throws InterruptedException {
         Deadline by = within == null ? null : Deadline.after(time, within);
         ProgressMeter meter =
-                ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(instance));
+                ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(instance.postmaster));
         long previous = Long.MAX_VALUE;
         for (int round = 0; round < CHECKPOINTS_MAX; round++) {
             endAutovacuum(instance);
             long started = time.nanos();
             boolean done =
-                    Checkpoint.beforeShutdown(
-                            instance,
+                    Checkpoint.beforeShutdown(instance.logins.local(), instance.data.version(),
                             by == null ? null : by.remaining(),
                             () -> meter.hasStalledFor(ShutdownWatch.stallLimit(instance)));
             long took = time.nanos() - started;

@@ -5,7 +5,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerProcesses;
@@ -87,18 +87,18 @@ final class ShutdownWatch {
     /// Returns the processes that the shutdown waits for now. Those of refused clients are gone by
     /// the next sample, and the archiver is the last to be waited for.
     private List<OsProcess> awaited() {
-        List<OsProcess> now = ServerProcesses.awaitedByShutdown(instance);
+        List<OsProcess> now = ServerProcesses.awaitedByShutdown(instance.postmaster);
         List<OsProcess> before = Objects.requireNonNullElse(lastAwaited, now);
         lastAwaited = now;
         Set<OsProcess> awaited = new HashSet<>(now);
         awaited.retainAll(new HashSet<>(before));
         awaited.removeIf(process -> logicalSlots.containsKey(process.pid()));
         if (archiverUntil != null || instance.data.hasRecoverySignal()) {
-            awaited.addAll(ServerProcesses.withDescendants(ServerProcesses.archiver(instance)));
+            awaited.addAll(ServerProcesses.withDescendants(ServerProcesses.archiver(instance.postmaster)));
         }
         // With the commands that they run.
-        awaited.addAll(ServerProcesses.startup(instance));
-        awaited.addAll(ServerProcesses.checkpointer(instance));
+        awaited.addAll(ServerProcesses.startup(instance.postmaster));
+        awaited.addAll(ServerProcesses.checkpointer(instance.postmaster));
         return List.copyOf(awaited);
     }
 
@@ -138,13 +138,13 @@ final class ShutdownWatch {
         }
         if (receiverUntil != null && receiverUntil.hasPassed()) {
             receiverUntil = null;
-            if (ServerProcesses.hasIdleReceiver(instance)) {
+            if (ServerProcesses.hasIdleReceiver(instance.postmaster)) {
                 return false;
             }
         }
         if (nextTermination.hasPassed() && meter.hasStalledFor(BEFORE_CHECKPOINT)) {
             nextTermination = Deadline.after(time, SIGNAL_INTERVAL);
-            List<OsProcess> senders = ServerProcesses.senders(instance);
+            List<OsProcess> senders = ServerProcesses.senders(instance.postmaster);
             senders.stream().filter(this::isLogical).forEach(this::terminate);
             blockers(senders.stream().filter(s -> !isLogical(s)).toList(), checkpointWritten)
                     .forEach(this::terminate);
@@ -159,7 +159,7 @@ final class ShutdownWatch {
         }
         archiverHandled = archiverUntil.hasPassed();
         if (archiverHandled && isArchivedLater()) {
-            for (OsProcess archiver : ServerProcesses.archiver(instance)) {
+            for (OsProcess archiver : ServerProcesses.archiver(instance.postmaster)) {
                 if (archiver.signal(Signal.TERM)) {
                     LOG.log(
                             System.Logger.Level.INFO,

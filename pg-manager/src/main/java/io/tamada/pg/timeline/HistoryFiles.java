@@ -6,7 +6,7 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.wal.ArchiveCommands;
 import io.tamada.pg.wal.Spool;
 import java.io.IOException;

@@ -10,8 +10,7 @@ import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.login.RemoteLogin;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.source.SourceCheck;
@@ -54,7 +53,7 @@ public final class LeaderHistory {
         try {
             ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
             if (control != null) {
-                fetch(instance, SourceCheck.replication(instance, address), control);
+                fetch(instance, instance.logins.replication(address), control);
             }
         } catch (IOException | SQLException e) {
             LOG.log(
@@ -71,7 +70,7 @@ public final class LeaderHistory {
         DataDirectory data = instance.data;
         Timeline own = control.control().latestTimeline();
         List<TimelineHistory.Switch> forks;
-        try (RemoteSession connection = RemoteLogin.open(instance, source)) {
+        try (RemoteSession connection = instance.logins.open(source)) {
             SourceHistory theirs = SourceHistory.read(connection);
             forks =
                     theirs.history().switches().stream()
@@ -96,7 +95,7 @@ public final class LeaderHistory {
         }
         if (forks.size() > 1) {
             // The local WAL may go on past the first fork. A stream has used up its connection.
-            try (RemoteSession connection = RemoteLogin.open(instance, source)) {
+            try (RemoteSession connection = instance.logins.open(source)) {
                 fetchFirstSegment(
                         data,
                         connection,

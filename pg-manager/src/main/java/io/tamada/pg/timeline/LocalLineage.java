@@ -8,7 +8,7 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PromotionRecord;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.WalEnd;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerProcesses;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,7 +28,7 @@ public final class OwnWal {
     /// @return false also if that is unknown
     public boolean isReplayed(PostgresInstance instance, Timeline timeline, Lsn replayed)
             throws InterruptedException {
-        OsProcess startup = ServerProcesses.listedStartup(instance);
+        OsProcess startup = ServerProcesses.listedStartup(instance.postmaster);
         if (startup == null) {
             return false;
         }

@@ -10,7 +10,7 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -152,9 +152,7 @@ public final class TargetTimeline {
             return false;
         }
         Lsn end =
-                ClosedStandby.position(
-                        instance,
-                        "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())");
+                instance.closed.position("SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())");
         boolean lacksWal = forks.stream().anyMatch(end::isBefore);
         nextStart.set(lacksWal ? own : 0);
         return lacksWal;

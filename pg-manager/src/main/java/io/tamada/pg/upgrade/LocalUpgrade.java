@@ -18,10 +18,9 @@ import io.tamada.pg.data.DataReplacement;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.ShellWords;
@@ -245,7 +244,7 @@ public final class LocalUpgrade {
         Installation.kill(work.data().work(), work.data().next());
         new Swap(work, instance).discardNew();
         Volume wal = work.wal();
-        try (Connection connection = Sql.open(instance.local().withTimeout(Queries.TIMEOUT))) {
+        try (Connection connection = Sql.open(instance.logins.local().withTimeout(Queries.TIMEOUT))) {
             work.installUser(
                     NewCluster.create(
                             instance,
@@ -419,7 +418,7 @@ public final class LocalUpgrade {
         }
         Catalogs catalogs = new Catalogs(work);
         try (RemoteSession primary =
-                RemoteLogin.open(instance, UpgradeCheck.source(instance, primaryUrl))) {
+                instance.logins.open(UpgradeCheck.source(instance, primaryUrl))) {
             try (FileChannel file = catalogs.create(next.resolve(Catalogs.FILE))) {
                 download(primary, Channels.newOutputStream(file));
             }
@@ -502,7 +501,7 @@ public final class LocalUpgrade {
     ///
     /// @return the WAL position after it
     public String commit() throws SQLException, InterruptedException {
-        try (Connection connection = Sql.open(instance().local())) {
+        try (Connection connection = Sql.open(instance().logins.local())) {
             Sql.execute(connection, "SET synchronous_commit = local");
             // Replay reports the ends of records, so a position inside the commit record will do.
             String position =

@@ -4,7 +4,7 @@ import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.os.Command;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.SessionOptions;
 import java.io.IOException;
@@ -52,13 +52,11 @@ final class PgUpgrade {
 
     /// Checks the running server.
     void check() throws IOException, InterruptedException {
-        ServerAddress address = instance.localAddress(true);
+        ServerAddress address = instance.logins.localAddress(true);
         // The new server gets the next port, because both numbers must differ.
         int port = address.firstPort();
         try (ToolLogin login =
-                ToolLogin.to(
-                        instance,
-                        address,
+                instance.logins.forTool(address,
                         instance.settings.superuser,
                         instance.settings.database)) {
             run(

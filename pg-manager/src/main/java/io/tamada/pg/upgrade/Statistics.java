@@ -1,7 +1,7 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.pg.login.ToolLogin;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -18,7 +18,7 @@ record Statistics(PostgresInstance instance) {
 
     /// Returns what is left for the operator; empty for nothing.
     String rebuild(int version) throws IOException, SQLException, InterruptedException {
-        Sql.Target local = instance.local().withTimeout(Queries.TIMEOUT);
+        Sql.Target local = instance.logins.local().withTimeout(Queries.TIMEOUT);
         vacuumdb(
                 "--maintenance-db=",
                 local.database(),
@@ -56,8 +56,8 @@ record Statistics(PostgresInstance instance) {
 
     private void vacuumdb(String option, String database, List<String> arguments)
             throws IOException, InterruptedException {
-        Sql.Target local = instance.local();
-        try (ToolLogin login = ToolLogin.to(instance, local.address(), local.role(), database)) {
+        Sql.Target local = instance.logins.local();
+        try (ToolLogin login = instance.logins.forTool(local.address(), local.role(), database)) {
             Installation.run(
                     LocalUpgrade.programs(instance)
                             .command("vacuumdb", "--no-password", option + login.conninfo())
@@ -65,7 +65,7 @@ record Statistics(PostgresInstance instance) {
                             .with(login.environment())
                             .with(
                                     "PGOPTIONS",
-                                    instance.toolOptions(local.role())
+                                    login.environment().get("PGOPTIONS")
                                             + " -c synchronous_commit=local"));
         }
     }

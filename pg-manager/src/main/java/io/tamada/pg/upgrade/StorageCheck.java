@@ -2,7 +2,7 @@ package io.tamada.pg.upgrade;
 
 import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
@@ -143,7 +143,7 @@ record StorageCheck(PostgresInstance instance, int from, int to, List<Remark> re
         FileStore wal = Files.getFileStore(instance.data.walDirectory());
         long catalogs =
                 Queries.inEachDatabase(
-                                instance.local().withTimeout(Queries.TIMEOUT),
+                                instance.logins.local().withTimeout(Queries.TIMEOUT),
                                 "SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace AND relkind = 'r' AND relname <> 'pg_largeobject'")
                         .entrySet()
                         .stream()

@@ -6,7 +6,7 @@ import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.RuntimeFiles;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

@@ -7,11 +7,10 @@ import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.archive.Delivery;
 import io.tamada.pg.internal.Credentials;
-import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.os.DetachedLauncher;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ReplicaMethod;
 import io.tamada.pg.source.SourceCheck;
@@ -145,7 +144,7 @@ final class UpgradeCheck {
     }
 
     private Sql.Target local() {
-        return instance.local().withTimeout(Queries.TIMEOUT);
+        return instance.logins.local().withTimeout(Queries.TIMEOUT);
     }
 
     private void attempt(String failure, Part part) throws InterruptedException {
@@ -327,7 +326,7 @@ final class UpgradeCheck {
         if (address == null) {
             throw new IOException("the primary's address is invalid: " + url);
         }
-        return SourceCheck.target(instance, address).withTimeout(Duration.ofSeconds(30));
+        return instance.logins.asRewind(address).withTimeout(Duration.ofSeconds(30));
     }
 
     private String whyClone(Connection server, String leaderUrl) throws IOException, SQLException {
@@ -337,7 +336,7 @@ final class UpgradeCheck {
         if (delayed) {
             return "its WAL replay is delayed or paused";
         }
-        try (RemoteSession primary = RemoteLogin.open(instance, source(instance, leaderUrl))) {
+        try (RemoteSession primary = instance.logins.open(source(instance, leaderUrl))) {
             primary.rows(
                     "SELECT pg_read_binary_file('PG_VERSION', 0, 1, true), pg_ls_dir('pg_tblspc', false, false)");
             return Objects.equals(primary.one(PageFormat.QUERY), Sql.one(server, PageFormat.QUERY))
@@ -434,7 +433,7 @@ final class UpgradeCheck {
     private void checkExtensions(Path sockets, String user) throws SQLException {
         try (Connection next =
                 Sql.open(
-                        instance.target(
+                        instance.logins.target(
                                         new ServerAddress(sockets.toString(), "5432"),
                                         new Credentials(user, null, null, Map.of()),
                                         "postgres")

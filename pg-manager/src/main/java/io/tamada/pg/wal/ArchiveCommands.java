@@ -5,7 +5,7 @@ import io.tamada.pg.data.DataRemoval;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ public final class ArchiveCommands {
         }
         String command = command();
         if (command.isEmpty()) {
-            return instance.configured("archive_library").isEmpty()
+            return instance.programs.configured(instance.files.conf(), "archive_library").isEmpty()
                     ? null
                     : "the agent cannot run archive_library";
         }
@@ -59,7 +59,7 @@ public final class ArchiveCommands {
             return "PostgreSQL did not write a shutdown checkpoint";
         }
         // The segment must never be continued on this timeline.
-        instance.files.markStandby(instance.version());
+        instance.files.markStandby(instance.programs.version());
         WalQueue wal = new WalQueue(instance.data.walDirectory());
         for (String name :
                 Stream.concat(wal.waiting().stream(), Stream.of(segment)).distinct().toList()) {
@@ -96,7 +96,7 @@ public final class ArchiveCommands {
     private String asPrimary(String name) throws IOException, InterruptedException {
         String value = instance.settings.parameterOfPrimary(name);
         if (value == null) {
-            return instance.configured(name);
+            return instance.programs.configured(instance.files.conf(), name);
         }
         return name.equals("archive_mode")
                 ? Values.bool(value).map(on -> on ? "on" : "off").orElse(value)

@@ -4,7 +4,7 @@ import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
 import java.nio.file.Files;

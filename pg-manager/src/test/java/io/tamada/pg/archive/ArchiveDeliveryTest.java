@@ -1,5 +1,6 @@
 package io.tamada.pg.archive;
 
+import io.tamada.pg.server.ServerLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterSettings;
@@ -18,7 +19,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.guard.Leases;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.server.OrderedSettings;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.wal.Spool;
 import io.tamada.pg.wal.WalQueue;
 import io.tamada.testkit.internal.ManualTime;
@@ -421,7 +422,7 @@ class ArchiveDeliveryTest extends ServerFixture {
         one.succeed(FAST);
         assertThat(one.site().data.walDirectory().resolve("archive_status/" + last + ".ready"))
                 .exists();
-        assertThat(lines(one.site().serverLog()))
+        assertThat(lines(ServerLog.file(one.site().settings, one.site().data)))
                 .noneMatch(
                         line -> line.contains("immediate shutdown") || line.contains("abnormal"));
     }

@@ -77,7 +77,7 @@ class NewClusterDefaultsTest extends ServerFixture {
         server.restartAgent();
 
         server.primary();
-        try (Connection agent = Sql.open(server.site().local())) {
+        try (Connection agent = Sql.open(server.site().logins.local())) {
             assertThat(Sql.one(agent, "SELECT current_user")).isEqualTo("super");
         }
         assertThat(methods(server)).doesNotContain("trust");

@@ -10,7 +10,7 @@ import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.TestServer;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
@@ -105,7 +105,7 @@ class RefusedCopyTest {
         replica.apply(new PostgresOrder.Follow(Upstream.none(), false));
         PostgresInstance site = source.site();
         Sql.Target target =
-                site.target(site.localAddress(false), site.settings.replication, "postgres")
+                site.logins.target(site.logins.localAddress(false), site.settings.replication, "postgres")
                         .replicating(Sql.Replication.PHYSICAL);
         try (Connection _ = Sql.open(target)) {
             try (Connection _ = Sql.open(target)) {

@@ -7,7 +7,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.bootstrap.BackupLayout;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -111,7 +111,7 @@ class BlockedServerTest extends ServerFixture {
         TestServer one = checked(Map.of());
         one.process(CHECKPOINTER).signal(Signal.STOP);
 
-        assertThat(Checkpoint.run(one.site().local(), Duration.ofSeconds(1), () -> false))
+        assertThat(Checkpoint.run(one.site().logins.local(), Duration.ofSeconds(1), () -> false))
                 .isFalse();
         TestServer.awaitTrue("the cancellation", () -> one.sql(CHECKPOINTS).equals("0"));
 

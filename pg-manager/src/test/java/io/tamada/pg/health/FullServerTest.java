@@ -11,7 +11,7 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.guard.Leases;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -93,7 +93,7 @@ class FullServerTest extends ServerFixture {
     private static void fill(List<Connection> clients, PostgresInstance site) {
         try {
             while (true) {
-                clients.add(Sql.open(site.local()));
+                clients.add(Sql.open(site.logins.local()));
             }
         } catch (SQLException e) {
             assertThat(e.getSQLState()).isEqualTo("53300");

@@ -13,7 +13,7 @@ import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.TestServer;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.tamada.pg.health;
 
+import io.tamada.pg.server.ServerLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Problem;
@@ -10,7 +11,7 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.os.Background;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.ManualTime;
@@ -135,8 +136,8 @@ class ServerReadBackTest extends ServerFixture {
         server.sql("SELECT pg_create_physical_replication_slot('two')");
         PostgresInstance instance = server.site();
         Sql.Target sender =
-                instance.target(
-                                instance.localAddress(false),
+                instance.logins.target(
+                                instance.logins.localAddress(false),
                                 instance.settings.replication,
                                 "postgres")
                         .replicating(Sql.Replication.PHYSICAL);
@@ -284,7 +285,7 @@ class ServerReadBackTest extends ServerFixture {
                     return time.nanos() > end && !readBack.problems().isEmpty();
                 });
 
-        assertThat(Files.readAllLines(primary.site().serverLog()))
+        assertThat(Files.readAllLines(ServerLog.file(primary.site().settings, primary.site().data)))
                 .filteredOn(line -> line.contains("password authentication failed"))
                 .hasSizeBetween(1, 3);
         instance.sql.close();

@@ -20,7 +20,7 @@ import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.guard.Leases;
 import io.tamada.pg.os.Background;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerAlarms;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -99,7 +99,7 @@ class DivergedWalTest {
             DivergedWal wal = new DivergedWal(background);
             wal.expect(status);
             return Objects.requireNonNull(
-                    wal.save(one.site(), two.site().localAddress(false), true));
+                    wal.save(one.site(), two.site().logins.localAddress(false), true));
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

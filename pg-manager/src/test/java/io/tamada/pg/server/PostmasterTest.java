@@ -1,5 +1,10 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
+import java.util.Map;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.ServerSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.pg.TestServer;
@@ -50,7 +55,7 @@ class PostmasterTest {
     }
 
     private Postmaster postmaster() {
-        return new Postmaster(new DataDirectory(data), "postgres-test");
+        return postmaster(data, "postgres-test");
     }
 
     @Test
@@ -96,7 +101,7 @@ class PostmasterTest {
         List<OsProcess> sessions =
                 List.of(start(server, data), start(other, data), start(wrapped, data));
         Postmaster postmaster =
-                new Postmaster(new DataDirectory(data), other.getFileName().toString());
+                postmaster(data, other.getFileName().toString());
         assertThat(postmaster.killOrphans()).isTrue();
         assertThat(sessions).noneMatch(OsProcess::isAlive);
     }
@@ -113,9 +118,20 @@ class PostmasterTest {
                     "%d\n%s\n%d\n".formatted(server.pid(), original, began.getEpochSecond()));
         }
 
-        assertThat(new Postmaster(new DataDirectory(original), "postgres-test").find()).isNotNull();
+        assertThat(postmaster(original, "postgres-test").find()).isNotNull();
         assertThat(postmaster().find()).isNull();
         assertThat(postmaster().fence(Duration.ZERO)).isTrue();
         assertThat(server.isAlive()).isTrue();
+    }
+
+    private static Postmaster postmaster(Path data, String program) {
+        ServerSettings settings =
+                ServerSettings.of(
+                        "test",
+                        MemberName.of("one"),
+                        ConfigDocument.of(
+                                Map.of("data_dir", data.toString(), "listen", "127.0.0.1:5432", "bin_name", Map.of("postgres", program))),
+                        ConfigDocument.EMPTY);
+        return new Postmaster(new DataDirectory(data), new Binaries(() -> settings));
     }
 }

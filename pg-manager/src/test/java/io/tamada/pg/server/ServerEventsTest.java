@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.instance.PostgresInstance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 

@@ -1,5 +1,6 @@
 package io.tamada.pg.sql;
 
+import io.tamada.pg.server.ServerLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,11 +11,9 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.login.LibpqSession;
-import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.testkit.internal.Eventually;
@@ -41,18 +40,18 @@ class RemoteSessionTest extends ServerFixture {
     private static RemoteSession open(TestServer server, boolean libpq, boolean replication)
             throws SQLException {
         PostgresInstance instance = server.site();
-        ServerAddress address = instance.localAddress(false);
+        ServerAddress address = instance.logins.localAddress(false);
         Sql.Target target =
                 (replication
-                                ? SourceCheck.replication(instance, address)
-                                : SourceCheck.target(instance, address))
+                                ? instance.logins.replication(address)
+                                : instance.logins.asRewind(address))
                         .withTimeout(TestServer.PATIENCE);
         return open(instance, target, libpq);
     }
 
     private static RemoteSession open(PostgresInstance instance, Sql.Target target, boolean libpq)
             throws SQLException {
-        return libpq ? LibpqSession.open(instance, target) : new DriverSession(Sql.open(target));
+        return libpq ? instance.logins.openWithLibpq(target) : new DriverSession(Sql.open(target));
     }
 
     @ParameterizedTest
@@ -61,7 +60,7 @@ class RemoteSessionTest extends ServerFixture {
         TestServer server = server("one");
         server.bootstrap();
         PostgresInstance instance = server.site();
-        Sql.Target target = SourceCheck.target(instance, instance.localAddress(false));
+        Sql.Target target = instance.logins.asRewind(instance.logins.localAddress(false));
         OsProcess postmaster = Objects.requireNonNull(OsProcess.of(server.postmasterPid()));
 
         // A smart shutdown waits for this session.
@@ -83,10 +82,10 @@ class RemoteSessionTest extends ServerFixture {
         server.bootstrap();
         server.sql("ALTER ROLE rewinder PASSWORD 'another'");
         PostgresInstance instance = server.site();
-        Sql.Target target = SourceCheck.target(instance, instance.localAddress(false));
+        Sql.Target target = instance.logins.asRewind(instance.logins.localAddress(false));
 
         assertThat(Sql.isLoginRefused(failure(instance, target, libpq))).isTrue();
-        assertThat(Files.readAllLines(instance.serverLog()))
+        assertThat(Files.readAllLines(ServerLog.file(instance.settings, instance.data)))
                 .filteredOn(line -> line.contains("password authentication failed"))
                 .hasSize(1);
     }
@@ -102,10 +101,10 @@ class RemoteSessionTest extends ServerFixture {
                                 List.of("host all rewinder all reject", "host all all all md5")));
         server.bootstrap();
         PostgresInstance instance = server.site();
-        Sql.Target target = SourceCheck.target(instance, instance.localAddress(false));
+        Sql.Target target = instance.logins.asRewind(instance.logins.localAddress(false));
 
         SQLException refusal =
-                assertThrows(SQLException.class, () -> RemoteLogin.open(instance, target).close());
+                assertThrows(SQLException.class, () -> instance.logins.open(target).close());
 
         assertThat(LoginRehearsal.delayAfter(refusal, Duration.ZERO)).hasSeconds(30);
     }

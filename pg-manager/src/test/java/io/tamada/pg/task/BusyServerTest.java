@@ -1,5 +1,6 @@
 package io.tamada.pg.task;
 
+import io.tamada.pg.server.ServerLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,11 +18,10 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.pg.guard.Leases;
-import io.tamada.pg.login.RemoteLogin;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.RuntimeFiles;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.Usage;
 import io.tamada.pg.source.SourceCheck;
@@ -281,7 +281,7 @@ class BusyServerTest extends ServerFixture {
                                                 "x".repeat(2000)))));
         one.bootstrap();
         AtomicBoolean over = new AtomicBoolean();
-        Sql.Target target = one.site().local();
+        Sql.Target target = one.site().logins.local();
         try (Connection client = connect(one)) {
             one.process("SELECT " + Sql.one(client, "SELECT pg_backend_pid()")).signal(Signal.STOP);
             var _ =
@@ -311,12 +311,12 @@ class BusyServerTest extends ServerFixture {
         try (Connection maintenance = connect(one)) {
             Sql.execute(maintenance, "BEGIN; LOCK pg_class");
             for (int i = 0; i < 4; i++) {
-                assertThatThrownBy(() -> Sql.open(site.local().withTimeout(Duration.ofSeconds(1))))
+                assertThatThrownBy(() -> Sql.open(site.logins.local().withTimeout(Duration.ofSeconds(1))))
                         .isInstanceOfSatisfying(
                                 SQLException.class,
                                 e -> assertThat(Sql.isLoginTimeout(e)).isTrue());
             }
-            assertThat(ServerProcesses.all(site))
+            assertThat(ServerProcesses.all(site.postmaster))
                     .filteredOn(ServerProcesses::isLoginWaiting)
                     .hasSize(1);
 
@@ -330,7 +330,7 @@ class BusyServerTest extends ServerFixture {
                                 && failure.detail().contains("Connection attempt timed out")
                                 && failure.elapsed().toSeconds() >= 8;
                     });
-            assertThat(ServerProcesses.all(site))
+            assertThat(ServerProcesses.all(site.postmaster))
                     .filteredOn(ServerProcesses::isLoginWaiting)
                     .hasSizeLessThanOrEqualTo(2);
         }
@@ -354,7 +354,7 @@ class BusyServerTest extends ServerFixture {
         assertThat(one.primary().checkpointed()).isTrue();
         PostgresInstance site = one.site();
         try (RemoteSession session =
-                RemoteLogin.open(site, SourceCheck.target(site, site.localAddress(false)))) {
+                site.logins.open(site.logins.asRewind(site.logins.localAddress(false)))) {
             assertThat(
                             session.one(
                                     "SELECT current_user || ' ' || current_setting('synchronous_commit')"))
@@ -438,14 +438,14 @@ class BusyServerTest extends ServerFixture {
         // The shutdown begins only when the worker has gone, or after a minute.
         String waits =
                 "for i in $(seq 600); do grep -q 'terminating autovacuum' '%s' && break; sleep 0.1; done"
-                        .formatted(server.site().serverLog());
+                        .formatted(ServerLog.file(server.site().settings, server.site().data));
         server.section.put("before_stop", Scripts.write(folder, "waits", waits).toString());
         server.restartAgent();
         server.primary();
 
         server.succeed(FAST);
 
-        assertThat(String.join("\n", lines(server.site().serverLog())))
+        assertThat(String.join("\n", lines(ServerLog.file(server.site().settings, server.site().data))))
                 .containsSubsequence("terminating autovacuum", "received fast shutdown");
     }
 }

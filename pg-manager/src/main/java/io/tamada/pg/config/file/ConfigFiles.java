@@ -1,5 +1,6 @@
 package io.tamada.pg.config.file;
 
+import java.util.function.Supplier;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.settings.Parameters;
@@ -52,16 +53,17 @@ public final class ConfigFiles {
     private static final Set<PosixFilePermission> PUBLIC =
             PosixFilePermissions.fromString("rw-r--r--");
 
-    private final ServerSettings settings;
+    private final Supplier<ServerSettings> settings;
     private final DataDirectory data;
 
-    public ConfigFiles(ServerSettings settings, DataDirectory data) {
+    /// @param settings returns the current settings
+    public ConfigFiles(Supplier<ServerSettings> settings, DataDirectory data) {
         this.settings = settings;
         this.data = data;
     }
 
     public Path conf() {
-        return settings.configDir.resolve(settings.configBaseName + ".conf");
+        return settings.get().configDir.resolve(settings.get().configBaseName + ".conf");
     }
 
     /// Whether an agent has managed these files before.
@@ -70,15 +72,15 @@ public final class ConfigFiles {
     }
 
     private Path baseConf() {
-        return settings.configDir.resolve(settings.configBaseName + ".base.conf");
+        return settings.get().configDir.resolve(settings.get().configBaseName + ".base.conf");
     }
 
     public Path hba() {
-        return settings.configDir.resolve("pg_hba.conf");
+        return settings.get().configDir.resolve("pg_hba.conf");
     }
 
     public Path ident() {
-        return settings.configDir.resolve("pg_ident.conf");
+        return settings.get().configDir.resolve("pg_ident.conf");
     }
 
     /// Writes `postgresql.conf`.
@@ -88,7 +90,7 @@ public final class ConfigFiles {
     public boolean writeConf(
             Parameters parameters, @Nullable RecoverySettings recovery, PgVersion version)
             throws IOException {
-        return writeConf(parameters, settings.customConf, recovery, version);
+        return writeConf(parameters, settings.get().customConf, recovery, version);
     }
 
     /// @param customConf the file to include; null for the base file
@@ -209,7 +211,7 @@ public final class ConfigFiles {
     /// Returns the file that `postgresql.conf` includes, or will once it is written; null for none.
     public @Nullable Path included(@Nullable String customConf) {
         if (customConf != null) {
-            return settings.configDir.resolve(customConf);
+            return settings.get().configDir.resolve(customConf);
         }
         return Stream.of(baseConf(), conf(), data.file("postgresql.conf"))
                 .filter(Files::exists)
@@ -229,7 +231,7 @@ public final class ConfigFiles {
                         : List.of();
         String included =
                 own.isEmpty()
-                        ? settings.customConf
+                        ? settings.get().customConf
                         : unquoted(INCLUDE.matcher(own.getFirst()).replaceFirst("$1"));
         own.stream()
                 .map(ASSIGNMENT::matcher)
@@ -288,7 +290,7 @@ public final class ConfigFiles {
 
     /// Keeps the original configuration file as the base file, which the generated file includes.
     private void keepBase(@Nullable String customConf) throws IOException {
-        Files.createDirectories(settings.configDir);
+        Files.createDirectories(settings.get().configDir);
         if (customConf != null || Files.exists(baseConf())) {
             return;
         }
@@ -327,7 +329,7 @@ public final class ConfigFiles {
             Path file, String parameter, @Nullable List<String> lines, Parameters parameters)
             throws IOException {
         String elsewhere = parameters.values().get(parameter);
-        boolean ours = elsewhere == null || settings.configDir.resolve(elsewhere).equals(file);
+        boolean ours = elsewhere == null || settings.get().configDir.resolve(elsewhere).equals(file);
         if (lines == null || lines.isEmpty() || !ours) {
             return false;
         }
@@ -338,10 +340,10 @@ public final class ConfigFiles {
     /// directory is the user's, and only `bootstrap.pg_hba` replaces it.
     public void writeInitialRules(List<String> hba, List<String> ident) throws IOException {
         Path inData = data.file("pg_hba.conf");
-        if (!hba().equals(inData) && Files.exists(hba()) && settings.bootstrap.hba().isEmpty()) {
+        if (!hba().equals(inData) && Files.exists(hba()) && settings.get().bootstrap.hba().isEmpty()) {
             return;
         }
-        Files.createDirectories(settings.configDir);
+        Files.createDirectories(settings.get().configDir);
         write(hba(), String.join("\n", hba) + "\n");
         if (!ident.isEmpty()) {
             write(
@@ -414,7 +416,7 @@ public final class ConfigFiles {
                 write(e.getValue(), Files.readAllBytes(e.getKey()));
             }
         }
-        Path base = settings.customConf == null ? included(null) : null;
+        Path base = settings.get().customConf == null ? included(null) : null;
         write(
                 data.file(SourceFiles.FILE),
                 SourceFiles.describe(
@@ -431,7 +433,7 @@ public final class ConfigFiles {
         Set<Path> restored = new HashSet<>();
         for (Map.Entry<Path, Path> e : backups().entrySet()) {
             if (!Files.exists(e.getKey()) && Files.isRegularFile(e.getValue())) {
-                Files.createDirectories(settings.configDir);
+                Files.createDirectories(settings.get().configDir);
                 write(
                         e.getKey(),
                         Files.readAllBytes(e.getValue()),
@@ -440,11 +442,11 @@ public final class ConfigFiles {
                 restored.add(e.getKey());
             }
         }
-        Path base = settings.customConf == null ? included(null) : null;
+        Path base = settings.get().customConf == null ? included(null) : null;
         if (base != null && (restored.contains(base) || base.startsWith(data.root()))) {
             write(
                     base,
-                    new InheritedConf(settings.configDir, data.root(), source)
+                    new InheritedConf(settings.get().configDir, data.root(), source)
                             .fitted(Files.readAllBytes(base)));
         }
     }
@@ -452,7 +454,7 @@ public final class ConfigFiles {
     private Map<Path, Path> backups() {
         Map<Path, Path> result = new TreeMap<>();
         List<Path> files = new ArrayList<>(List.of(conf(), hba(), ident()));
-        if (settings.customConf == null) {
+        if (settings.get().customConf == null) {
             files.add(baseConf());
         }
         files.forEach(file -> result.put(file, data.file(file.getFileName() + ".backup")));

@@ -1,7 +1,7 @@
 package io.tamada.pg.config.trial;
 
 import io.tamada.pg.hba.HbaRules;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.LocalAddress;
@@ -153,7 +153,7 @@ final class ConfigTrial {
     /// not.
     private String agentHost(ServerConfig config) {
         String sockets = config.parameters().getOrDefault(SOCKETS, "/").strip();
-        return instance.usesSocket(() -> instance.files.effectiveHba(config))
+        return instance.logins.usesSocket(() -> instance.files.effectiveHba(config))
                         && sockets.startsWith("/")
                 ? sockets
                 : LocalAddress.reachable(instance.settings.listen.host());

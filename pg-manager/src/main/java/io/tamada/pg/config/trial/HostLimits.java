@@ -2,7 +2,7 @@ package io.tamada.pg.config.trial;
 
 import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;

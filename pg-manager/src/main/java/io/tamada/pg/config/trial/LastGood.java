@@ -1,7 +1,7 @@
 package io.tamada.pg.config.trial;
 
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerConfig;
@@ -30,7 +30,7 @@ public final class LastGood {
 
     private @Nullable StartRecord record(PostgresInstance instance) throws InterruptedException {
         if (record == null) {
-            StartRecord stored = StartRecord.read(instance);
+            StartRecord stored = StartRecord.read(instance.data, instance.settings.name);
             StartRecord.Fallback wide = stored == null ? null : stored.fallback();
             if (stored != null && wide != null) {
                 Set<String> allowed = Restorable.among(wide.settings(), instance);
@@ -106,7 +106,7 @@ public final class LastGood {
 
     private void save(PostgresInstance instance, StartRecord next) {
         record = next;
-        next.write(instance);
+        next.write(instance.data, instance.settings.name);
     }
 
     /// Returns the fallback for the start that has just failed; null if it had no new value that

@@ -6,7 +6,7 @@ import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -69,7 +69,7 @@ final class LoginTrial {
             Process server = start(instance, directory);
             try {
                 return login(
-                        instance.target(
+                        instance.logins.target(
                                 new ServerAddress(directory.toString(), "1"),
                                 new Credentials(USER, null, null, Map.of()),
                                 "postgres"),
@@ -92,7 +92,7 @@ final class LoginTrial {
         values.keySet().removeIf(name -> !name.contains("."));
         for (String name : List.of("shared_preload_libraries", "dynamic_library_path")) {
             String value = config.parameters().get(name);
-            values.put(name, value != null ? value : instance.configured(name));
+            values.put(name, value != null ? value : instance.programs.configured(instance.files.conf(), name));
         }
         values.values().removeIf(String::isEmpty);
         values.putAll(

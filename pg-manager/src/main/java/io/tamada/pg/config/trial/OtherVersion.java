@@ -1,7 +1,7 @@
 package io.tamada.pg.config.trial;
 
 import io.tamada.ha.model.MemberRole;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.ServerConfig;
 import java.nio.file.Path;

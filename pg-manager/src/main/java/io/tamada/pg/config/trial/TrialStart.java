@@ -6,7 +6,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.sql.PgVersion;

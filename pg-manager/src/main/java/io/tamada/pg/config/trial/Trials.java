@@ -6,7 +6,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.PgVersion;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -93,7 +93,7 @@ public final class Trials implements AutoCloseable {
     private static Question question(PostgresInstance instance, ClusterSettings cluster)
             throws InterruptedException {
         Map<MemberRole, Candidate> candidates = new EnumMap<>(MemberRole.class);
-        PgVersion version = instance.version();
+        PgVersion version = instance.programs.version();
         for (MemberRole role : ROLES) {
             candidates.put(role, Candidate.of(instance.settings, cluster, version, role));
         }

@@ -101,7 +101,7 @@ class ConfigFilesTest {
                                 "parameters_replica",
                                 Map.of("work_mem", "9MB")));
         Files.writeString(folder.resolve("postgresql.conf"), "# the original\n");
-        ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
+        ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
 
         Parameters parameters = parameters(settings, PG15, MemberRole.PRIMARY, null);
 
@@ -127,7 +127,7 @@ class ConfigFilesTest {
                                         "cp /a/%f %p",
                                         "recovery_target_time",
                                         "yesterday")));
-        ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
+        ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         RecoverySettings recovery =
                 RecoverySettings.standby(settings, ClusterSettings.DEFAULT, PG15, LEADER, false);
         Parameters parameters =
@@ -175,7 +175,7 @@ class ConfigFilesTest {
     void whatWeWouldAddGivesWayToTheUsersValue() throws IOException {
         ServerSettings settings =
                 settings(Map.of("parameters", Map.of("wal_retrieve_retry_interval", "3s")));
-        ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
+        ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
 
         files.writeConf(parameters(settings, PG15, MemberRole.REPLICA, null), null, PG15);
 
@@ -189,7 +189,7 @@ class ConfigFilesTest {
     void beforeTwelveRecoveryHasAFileOfItsOwn() throws IOException {
         ServerSettings settings = settings(Map.of());
         PgVersion old = new PgVersion(110_020);
-        ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
+        ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         RecoverySettings recovery =
                 RecoverySettings.standby(settings, ClusterSettings.DEFAULT, old, LEADER, false);
 
@@ -215,7 +215,7 @@ class ConfigFilesTest {
                 RecoverySettings.standby(
                         settings, ClusterSettings.DEFAULT, PG15, Upstream.none(), false);
 
-        new ConfigFiles(settings, new DataDirectory(folder))
+        new ConfigFiles(() -> settings, new DataDirectory(folder))
                 .writeRecoveryMarks(recovery, true, PG15);
 
         assertThat(folder.resolve("postgresql.auto.conf")).hasContent("work_mem = '5MB'\n");
@@ -231,7 +231,7 @@ class ConfigFilesTest {
         Files.writeString(auto, "primary_conninfo = 'host=old'\n", StandardOpenOption.APPEND);
         Path base = Files.write(folder.resolve("postgresql.base.conf"), latin1);
         ServerSettings settings = settings(Map.of());
-        ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
+        ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
 
         files.writeRecoveryMarks(
                 RecoverySettings.standby(settings, ClusterSettings.DEFAULT, PG15, LEADER, false),
@@ -268,7 +268,7 @@ class ConfigFilesTest {
     @Test
     void hbaIsWrittenOnlyWhenItIsOurs() throws IOException {
         ServerSettings settings = settings(Map.of("pg_hba", List.of("local all all trust")));
-        ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
+        ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         Parameters own = parameters(settings, PG15, MemberRole.PRIMARY, null);
 
         assertThat(files.writeHba(null, own)).isFalse();
@@ -295,7 +295,7 @@ class ConfigFilesTest {
                                 List.of("local all all trust"),
                                 "parameters",
                                 Map.of("hba_file", "pg_hba.conf")));
-        ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
+        ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         Parameters parameters = parameters(settings, PG15, MemberRole.PRIMARY, null);
 
         files.writeConf(parameters, null, PG15);
@@ -333,7 +333,7 @@ class ConfigFilesTest {
     @Test
     void separateFilesObeyTheUmaskAndAreNeverWidened(@TempDir Path etc) throws IOException {
         ServerSettings settings = settings(Map.of("config_dir", etc.toString()));
-        ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
+        ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         Parameters parameters = parameters(settings, PG15, MemberRole.PRIMARY, null);
         files.writeConf(parameters, null, PG15);
         assertThat(Files.getPosixFilePermissions(files.conf()))
@@ -389,8 +389,8 @@ class ConfigFilesTest {
         Files.setPosixFilePermissions(source.resolve(name), DurableFiles.OWNER_ONLY);
         DataDirectory data = new DataDirectory(folder);
 
-        new ConfigFiles(settings(Map.of("config_dir", source.toString())), data).saveBackups();
-        new ConfigFiles(settings(Map.of("config_dir", etc.toString())), data).restoreBackups();
+        new ConfigFiles(() -> settings(Map.of("config_dir", source.toString())), data).saveBackups();
+        new ConfigFiles(() -> settings(Map.of("config_dir", etc.toString())), data).restoreBackups();
 
         assertThat(Files.readAllLines(etc.resolve(name)))
                 .startsWith("data_directory = '" + folder + "'")

@@ -1,0 +1,95 @@
+package io.tamada.pg.format;
+
+import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.os.OwnUser;
+import io.tamada.pg.os.HostException;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.Command;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// Asks PostgreSQL's programs whether, and as which version, they can run on a data directory.
+public final class Programs {
+
+    private final DataDirectory data;
+    private final Binaries binaries;
+    private final CommandRunner runner;
+
+    public Programs(DataDirectory data, Binaries binaries, CommandRunner runner) {
+        this.data = data;
+        this.binaries = binaries;
+        this.runner = runner;
+    }
+
+    /// Returns the version of the binaries if their major version matches the data, otherwise the
+    /// version of the data.
+    public PgVersion version() throws InterruptedException {
+        PgVersion installed = binaries.version(runner);
+        PgVersion ofData = data.version();
+        return !ofData.isKnown() || installed.major() == ofData.major() ? installed : ofData;
+    }
+
+    /// Returns null if the server can be started, otherwise the problem and its remedy.
+    public @Nullable String obstacle() throws InterruptedException {
+        if (OwnUser.isRoot()) {
+            return "PostgreSQL cannot run as root: start the agent as the user that "
+                    + "owns the data directory";
+        }
+        String missing = binaries.missing("postgres");
+        if (missing == null) {
+            missing = binaries.missing("pg_controldata");
+        }
+        if (missing != null) {
+            return missing;
+        }
+        PgVersion ofData = data.version();
+        PgVersion installed = binaries.versionNow(runner);
+        if (ofData.isKnown() && installed.isKnown() && installed.major() != ofData.major()) {
+            return "data directory "
+                    + data.root()
+                    + " was initialized by PostgreSQL "
+                    + ofData.majorText()
+                    + ", but the binaries are version "
+                    + installed.majorText()
+                    + ": set postgresql.bin_dir to the binaries of version "
+                    + ofData.majorText()
+                    + " or upgrade the data";
+        }
+        return null;
+    }
+
+    /// Returns why a server that is stopped now could not be started again; null if programs can be
+    /// started.
+    public @Nullable String unstartable() throws InterruptedException {
+        String missing = binaries.missing("postgres");
+        if (missing != null) {
+            return missing;
+        }
+        CommandResult result =
+                runner.run(Command.of(binaries.path("postgres"), "--version"), Binaries.QUICK);
+        return result.isInconclusive() ? result.problem("postgres") : null;
+    }
+
+    /// Returns a parameter's value from the configuration files; empty if PostgreSQL rejects them
+    /// or the name.
+    ///
+    /// @throws HostException if PostgreSQL could not be asked
+    public String configured(Path conf, String parameter) throws HostException, InterruptedException {
+        CommandResult result =
+                runner.run(
+                        Command.of(
+                                binaries.path("postgres"),
+                                "-D",
+                                data.root().toString(),
+                                "--config-file=" + conf,
+                                "-C",
+                                parameter),
+                        Binaries.QUICK);
+        if (result.isInconclusive()) {
+            throw new HostException(result.problem("postgres -C " + parameter));
+        }
+        return result.succeeded() ? result.out().strip() : "";
+    }
+}

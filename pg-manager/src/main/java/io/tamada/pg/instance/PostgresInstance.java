@@ -1,0 +1,162 @@
+package io.tamada.pg.instance;
+
+import io.tamada.pg.server.OrphanedProcesses;
+import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.server.Checkpointer;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.source.SourceCheck;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.config.file.AutoConf;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.data.IntentFile;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.PostmasterFile;
+import io.tamada.pg.hba.InitialRules;
+import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.DataWriters;
+import io.tamada.pg.os.HostException;
+import io.tamada.pg.os.Mounts;
+import io.tamada.pg.os.OwnUser;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.LocalAddress;
+import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.SessionOptions;
+import io.tamada.pg.sql.Sql;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of the local server and the components derived from them. Replaced as a whole when
+/// the settings change.
+public final class PostgresInstance {
+
+    public final ServerSettings settings;
+    public final DataDirectory data;
+    public final CommandRunner runner;
+    public final DataWriters writers;
+    public final Binaries binaries;
+    public final ControlFile control;
+    public final Postmaster postmaster;
+    public final ConfigFiles files;
+    public final IntentFile intents;
+    public final AutoConf autoConf;
+    public final Programs programs;
+    public final Logins logins;
+    public final SourceCheck sources;
+    public final Checkpointer checkpointer;
+    public final ClosedStandby closed;
+    public final OrphanedProcesses orphans;
+
+    public final KeptSession sql;
+
+    /// @param current returns the current settings, which all components follow
+    public PostgresInstance(
+            Supplier<ServerSettings> current, CommandRunner runner, KeptSession sql) {
+        this(current, runner, sql, null);
+    }
+
+    /// Returns an instance apart from the manager's, without a persistent session.
+    public static PostgresInstance detached(ServerSettings settings) {
+        return new PostgresInstance(
+                () -> settings,
+                new CommandRunner(),
+                new KeptSession(_ -> {
+                    throw new SQLException("this instance keeps no session");
+                }));
+    }
+
+    /// Returns the same server with other settings.
+    public PostgresInstance with(ServerSettings changed) {
+        return new PostgresInstance(() -> changed, runner, sql, postmaster);
+    }
+
+    /// Returns the same components, after the current settings have become these.
+    public PostgresInstance following(ServerSettings changed) {
+        return new PostgresInstance(this, changed);
+    }
+
+    private PostgresInstance(PostgresInstance same, ServerSettings changed) {
+        settings = changed;
+        sql = same.sql;
+        runner = same.runner;
+        writers = same.writers;
+        data = same.data;
+        binaries = same.binaries;
+        control = same.control;
+        postmaster = same.postmaster;
+        files = same.files;
+        intents = same.intents;
+        autoConf = same.autoConf;
+        programs = same.programs;
+        logins = same.logins;
+        sources = same.sources;
+        checkpointer = same.checkpointer;
+        closed = same.closed;
+        orphans = same.orphans;
+    }
+
+    private PostgresInstance(
+            Supplier<ServerSettings> current,
+            CommandRunner runner,
+            KeptSession sql,
+            @Nullable Postmaster earlier) {
+        this.sql = sql;
+        this.runner = runner;
+        settings = current.get();
+        writers = new DataWriters(settings.dataDir, runner);
+        data = new DataDirectory(settings.dataDir);
+        binaries = new Binaries(current);
+        control = new ControlFile(data, binaries, runner);
+        postmaster = earlier != null ? earlier : new Postmaster(data, binaries);
+        files = new ConfigFiles(current, data);
+        intents = new IntentFile(data, current);
+        autoConf = new AutoConf(data);
+        programs = new Programs(data, binaries, runner);
+        logins = new Logins(current, data, postmaster, binaries, runner);
+        sources = new SourceCheck(current, logins);
+        checkpointer = new Checkpointer(data, postmaster, sql);
+        closed = new ClosedStandby(data, control, postmaster, sql);
+        orphans = new OrphanedProcesses(data, binaries, writers);
+    }
+
+    /// Returns null if the data directory is writable or can be created, otherwise the problem and
+    /// its remedy.
+    public @Nullable String unwritable() {
+        Path directory = data.root();
+        if (Files.exists(directory)) {
+            return Files.isWritable(directory) ? null : "data directory " + directory + notOurs();
+        }
+        Path parent = Mounts.nearestExisting(directory);
+        return Files.isWritable(parent)
+                ? null
+                : "cannot create data directory " + directory + ": " + parent + notOurs();
+    }
+
+    /// Returns why the data directory's content forbids populating it; null if it is a cluster or a
+    /// part of one, has only PostgreSQL's files, or was left by a recorded clone or bootstrap.
+    public @Nullable String foreignContent() {
+        return data.hasData() || data.hasRemains() || intents.kind().fills()
+                ? null
+                : data.foreignContent();
+    }
+
+    private static String notOurs() {
+        return " is not writable for user "
+                + System.getProperty("user.name")
+                + ": change its owner";
+    }
+
+}

@@ -1,0 +1,184 @@
+package io.tamada.pg.login;
+
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.sql.SessionOptions;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.RemoteSession;
+import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.sql.LocalAddress;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.hba.InitialRules;
+import io.tamada.pg.format.PostmasterFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.config.file.ConfigFiles;
+import java.util.List;
+import java.time.Duration;
+import java.sql.SQLException;
+import java.sql.Connection;
+import java.io.IOException;
+import java.util.function.Supplier;
+
+/// Logs in to the local server and to others, for the agent and for PostgreSQL's programs.
+/// Thread-safe.
+public final class Logins {
+
+    private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
+
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final Postmaster postmaster;
+    private final ConfigFiles files;
+    private final Clients clients;
+
+    /// @param settings returns the current settings
+    public Logins(
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            Postmaster postmaster,
+            Binaries binaries,
+            CommandRunner runner) {
+        this.settings = settings;
+        this.data = data;
+        this.postmaster = postmaster;
+        files = new ConfigFiles(settings, data);
+        clients = new Clients(settings, data, binaries, runner);
+    }
+
+    /// Returns the logins of settings that no manager uses.
+    public static Logins of(ServerSettings settings) {
+        DataDirectory data = new DataDirectory(settings.dataDir);
+        Binaries binaries = new Binaries(() -> settings);
+        return new Logins(
+                () -> settings, data, new Postmaster(data, binaries), binaries, new CommandRunner());
+    }
+
+    private ServerSettings settings() {
+        return settings.get();
+    }
+
+    /// Returns the connection target for the local server's current address.
+    public Sql.Target local() {
+        return local(usesSocket());
+    }
+
+    /// Whether the agent prefers the Unix-domain socket for its own server.
+    public boolean usesSocket() {
+        return usesSocket(files::activeHba);
+    }
+
+    /// The same under other access rules, which are read only if they matter.
+    public boolean usesSocket(Supplier<List<String>> hba) {
+        return settings().useUnixSocket
+                || (settings().superuser.password() == null
+                        && InitialRules.keepAgentOnSocket(hba.get()));
+    }
+
+    public Sql.Target local(boolean overSocket) {
+        return target(localAddress(overSocket), true, settings().superuser, settings().database);
+    }
+
+    /// Returns the running server's address. The configured one may be pending a restart.
+    public ServerAddress localAddress(boolean overSocket) {
+        PostmasterFile file = postmaster.file();
+        String port =
+                file == null || file.port() == 0
+                        ? settings().listen.port()
+                        : Integer.toString(file.port());
+        if (overSocket && file != null && file.socketDirectory().startsWith("/")) {
+            return new ServerAddress(file.socketDirectory(), port);
+        }
+        if (file != null
+                && file.port() != 0
+                && file.listenAddress().isEmpty()
+                && !file.status().isEmpty()
+                && file.socketDirectory().startsWith("/")) {
+            return new ServerAddress(file.socketDirectory(), port);
+        }
+        String listens =
+                file == null || file.listenAddress().isEmpty()
+                        ? settings().listen.host()
+                        : file.listenAddress();
+        return new ServerAddress(LocalAddress.reachable(listens), port);
+    }
+
+    /// Returns the role that may read another server's files. Before PostgreSQL 11 only the
+    /// superuser may.
+    public Credentials rewindRole() {
+        PgVersion version = data.version();
+        return version.isKnown() && !version.atLeast(110_000)
+                ? settings().superuser
+                : settings().rewind;
+    }
+
+    /// Returns the connection target for another server.
+    public Sql.Target target(ServerAddress address, Credentials role, String database) {
+        return target(address, false, role, database);
+    }
+
+    private Sql.Target target(
+            ServerAddress address, boolean isLocal, Credentials role, String database) {
+        return new Sql.Target(
+                address,
+                isLocal,
+                database,
+                role,
+                "Tamada " + settings().name,
+                Sql.Replication.NO,
+                false,
+                ANSWER_TIMEOUT,
+                STATEMENT_TIMEOUT,
+                SessionOptions.againstTriggers(data.version().number(), clients.isSuperuser(role)));
+    }
+
+    /// Returns the connection target with which a standby streams.
+    public Sql.Target replication(ServerAddress address) {
+        // The server ignores the name. The WAL receiver looks it up in a password file.
+        return target(address, settings().replication, "replication")
+                .replicating(Sql.Replication.PHYSICAL);
+    }
+
+    /// Returns the connection target for the rewind role.
+    public Sql.Target asRewind(ServerAddress address) {
+        return target(address, rewindRole(), settings().database).writable();
+    }
+
+    /// Logs in to another server wherever libpq can.
+    public RemoteSession open(Sql.Target target) throws SQLException {
+        return RemoteLogin.open(clients, target);
+    }
+
+    /// Logs in with `psql`, and so exactly as PostgreSQL's programs do.
+    public RemoteSession openWithLibpq(Sql.Target target) throws SQLException {
+        return LibpqSession.open(clients, target);
+    }
+
+    /// Logs in to a restored local server, which may not have the configured passwords yet.
+    public Connection openRestored(Sql.Target target) throws SQLException {
+        return settings().bootstrap.custom() == null
+                ? Sql.open(target)
+                : new TemporaryLogin(files, postmaster).open(target, () -> localAddress(true));
+    }
+
+    /// Removes the access rule of [#openRestored] that a killed agent has left.
+    public void removeTemporaryRule() throws IOException {
+        new TemporaryLogin(files, postmaster).remove();
+    }
+
+    /// Returns the login of one of PostgreSQL's programs.
+    public ToolLogin forTool(ServerAddress address, Credentials role, String database)
+            throws IOException, InterruptedException {
+        return ToolLogin.to(clients, address, role, database);
+    }
+
+    /// Returns the login of a user's script, which gets the connection string that Patroni would
+    /// pass.
+    public ToolLogin forScript(ServerAddress address, Credentials role, String database)
+            throws IOException, InterruptedException {
+        return ToolLogin.forScript(clients, address, role, database);
+    }
+}
