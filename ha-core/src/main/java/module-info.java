@@ -39,6 +39,7 @@ open module io.tamada.ha {
     exports io.tamada.ha.port.internal to
             io.tamada.citus,
             io.tamada.node,
+            io.tamada.pg,
             io.tamada.simulator,
             io.tamada.testkit;
     exports io.tamada.ha.journal to

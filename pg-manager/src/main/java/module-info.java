@@ -26,6 +26,8 @@ module io.tamada.pg {
     exports io.tamada.pg.upgrade to
             io.tamada.node;
     // The simulator runs their pure verdicts. The doctor asks where diverged WAL can be saved.
+    exports io.tamada.pg.action to
+            io.tamada.simulator;
     exports io.tamada.pg.health to
             io.tamada.simulator;
     exports io.tamada.pg.rewind to

@@ -29,9 +29,11 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.action.Actions;
 import io.tamada.pg.archive.ArchiveCheck;
 import io.tamada.pg.archive.ArchiveRequests;
 import io.tamada.pg.archive.ArchiveSupply;
@@ -54,6 +56,7 @@ import io.tamada.pg.health.StorageProbe;
 import io.tamada.pg.health.WalSpace;
 import io.tamada.pg.hooks.Callbacks;
 import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.Job;
@@ -68,8 +71,6 @@ import io.tamada.pg.replication.SynchronousNames;
 import io.tamada.pg.rewind.DivergedWal;
 import io.tamada.pg.rewind.DivergenceCheck;
 import io.tamada.pg.server.Changes;
-import io.tamada.pg.server.OrphanedProcesses;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.PublishedAddress;
 import io.tamada.pg.server.ServerLog;
@@ -77,7 +78,6 @@ import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.LastUpstream;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -123,6 +123,7 @@ public final class PostgresManager implements PostgresControl {
     private final TimeSource time;
     private final CommandRunner runner = new CommandRunner();
     private final ServerRuntimeState memory = new ServerRuntimeState();
+    private final Actions actions = new Actions(() -> memory.ordered.cluster().paused());
     private final KeptSession session = new KeptSession(this::openSession);
     private final Changes changes = new Changes();
     private final Background background;
@@ -216,7 +217,7 @@ public final class PostgresManager implements PostgresControl {
         replayRelease = new ReplayRelease(background);
         firstLocation = DataLocation.of(settings.dataDir);
         current = settings;
-        instance = new PostgresInstance(() -> current, runner, session);
+        instance = new PostgresInstance(() -> current, runner, actions, session);
         address = new PublishedAddress(instance.data, instance.postmaster);
         storage =
                 new StorageProbe(
@@ -788,6 +789,13 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public Subscription onChange(Runnable wakeUp) {
         return changes.listen(wakeUp);
+    }
+
+    /// @hidden
+    @Override
+    @SuppressWarnings("exports")
+    public Subscription onAction(Consumer<ServerAction> journal) {
+        return actions.reportTo(journal);
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.tamada.pg;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
-import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.data.IntentFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.settings.ServerSettings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

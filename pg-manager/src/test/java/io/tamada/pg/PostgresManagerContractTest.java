@@ -153,8 +153,7 @@ class PostgresManagerContractTest extends PostgresContract implements PostgresCo
                     "the new target",
                     () ->
                             server(standby).sql("SELECT pg_reload_conf()").equals("t")
-                                    && ServerFixture.lines(server(standby).serverLog())
-                                            .stream()
+                                    && ServerFixture.lines(server(standby).serverLog()).stream()
                                             .anyMatch(line ->
                                                     line.endsWith("new target timeline is 2")));
         } catch (IOException e) {

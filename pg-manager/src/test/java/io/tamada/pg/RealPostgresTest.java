@@ -19,10 +19,10 @@ import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.trial.ParameterTrial;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.guard.Leases;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Parameters;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -578,7 +578,11 @@ class RealPostgresTest extends ServerFixture {
                 Parameters.of(
                         site.settings,
                         new Parameters.Circumstances(
-                                site.programs.version(), MemberRole.PRIMARY, "\"two\"", false, null));
+                                site.programs.version(),
+                                MemberRole.PRIMARY,
+                                "\"two\"",
+                                false,
+                                null));
 
         List<String> problems = new ArrayList<>();
         Map<String, String> taken =

@@ -17,10 +17,10 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.guard.Leases;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.instance.PostgresInstance;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -211,7 +211,8 @@ class ServerCareTest extends ServerFixture {
         one.bootstrap();
         PostgresInstance site = one.site();
         try (ToolLogin login =
-                site.logins.forTool(site.logins.localAddress(false),
+                site.logins.forTool(
+                        site.logins.localAddress(false),
                         one.serverSettings().replication,
                         "postgres")) {
             assertThat(login.conninfo()).doesNotContain("application_name=one");

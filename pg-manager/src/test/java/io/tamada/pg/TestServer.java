@@ -1,7 +1,5 @@
 package io.tamada.pg;
 
-import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.server.ServerLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterSettings;
@@ -22,11 +20,14 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
@@ -150,12 +151,14 @@ public final class TestServer implements AutoCloseable {
                 new PostgresInstance(
                         settings::server,
                         new CommandRunner(),
+                        new Actions(() -> false),
                         new KeptSession(_ -> {
                             throw new SQLException("not used");
                         }));
         return new PostgresInstance(
                 settings::server,
                 unconnected.runner,
+                unconnected.actions,
                 new KeptSession(kind -> Sql.open(unconnected.logins.local().replicating(kind))));
     }
 
@@ -354,7 +357,9 @@ public final class TestServer implements AutoCloseable {
     public Connection connect(Credentials as) throws SQLException {
         PostgresInstance site = site();
         return Sql.open(
-                site.logins.target(site.logins.localAddress(false), as, "postgres").withTimeout(PATIENCE));
+                site.logins
+                        .target(site.logins.localAddress(false), as, "postgres")
+                        .withTimeout(PATIENCE));
     }
 
     public long postmasterPid() {

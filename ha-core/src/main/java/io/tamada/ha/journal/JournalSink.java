@@ -12,6 +12,10 @@ public interface JournalSink {
     /// ignored.
     void note(RecordedDecision decision);
 
+    /// Like [#note], for a drop, kill or deletion. It has no input that the policy could replay,
+    /// and arrives on any thread.
+    default void noteAction(JournalEntry entry) {}
+
     /// Returns the entries of previous agent runs, oldest first. Called once, before the first new
     /// entry.
     ///

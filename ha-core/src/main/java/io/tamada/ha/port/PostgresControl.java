@@ -8,9 +8,11 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The engine's interface to the local PostgreSQL instance.
@@ -120,6 +122,14 @@ public interface PostgresControl extends AutoCloseable {
     /// Registers a callback for when the postmaster exits or the WAL stream breaks, so that the
     /// engine probes immediately. The call is only a hint.
     Subscription onChange(Runnable wakeUp);
+
+    /// Registers the journal for the drops, kills and deletions. They are reported on any thread.
+    ///
+    /// @hidden
+    @SuppressWarnings("exports")
+    default Subscription onAction(Consumer<ServerAction> journal) {
+        return () -> {};
+    }
 
     /// Releases connections and threads. The server keeps running.
     @Override

@@ -173,7 +173,10 @@ public final class Engine {
         loopOwner = Thread.currentThread();
         int code = FAILED;
         try (Subscription _ = context.store().watch(this::hint);
-                Subscription _ = context.postgres().onChange(this::postgresChanged)) {
+                Subscription _ = context.postgres().onChange(this::postgresChanged);
+                Subscription _ =
+                        context.postgres()
+                                .onAction(action -> journal.note(context.time().wall(), action))) {
             code = InitialDcsWait.await(context, observer) ? runCycles() : 0;
         } catch (InterruptedException _) {
             code = ABORTED;

@@ -9,6 +9,8 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
+import io.tamada.ha.port.internal.ServerAction;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -42,6 +44,7 @@ final class Journal {
     private final JournalSink sink;
     private final Map<String, Long> counts = new HashMap<>();
     private final Map<Rule, String> routineOutcomes = new EnumMap<>(Rule.class);
+    private final Map<String, ServerAction> lastActions = new HashMap<>();
     private @Nullable JournalEntry last;
     private long sequence;
 
@@ -102,6 +105,33 @@ final class Journal {
         add(recorded, decision, Math.clamp(fitting, 1, MOST_RECORDED));
         try {
             sink.note(decision);
+        } catch (RuntimeException | Error e) {
+            LOG.log(System.Logger.Level.WARNING, "Failed to write a journal entry", e);
+        }
+    }
+
+    /// Records a drop, kill or deletion. A failure that repeats itself is recorded once.
+    synchronized void note(Instant at, ServerAction action) {
+        counts.merge(action.id(), 1L, Long::sum);
+        if (action.equals(lastActions.put(action.id(), action)) && action.failure() != null) {
+            return;
+        }
+        String outcome = action.failure() == null ? "done" : "failed: " + action.failure();
+        JournalEntry entry =
+                new JournalEntry(
+                        ++sequence,
+                        at,
+                        entries.isEmpty() ? "" : entries.getLast().seen(),
+                        action.id(),
+                        Abridged.text(action.text()),
+                        List.of(Abridged.text(action.because())),
+                        Abridged.text(outcome),
+                        1,
+                        Map.of());
+        add(entries, entry, MOST);
+        last = null;
+        try {
+            sink.noteAction(entry);
         } catch (RuntimeException | Error e) {
             LOG.log(System.Logger.Level.WARNING, "Failed to write a journal entry", e);
         }

@@ -1,7 +1,6 @@
 package io.tamada.node.log;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.JsonException;
 import io.tamada.dcs.codec.ObservationCodec;
 import io.tamada.ha.JournalEntry;
 import io.tamada.ha.journal.JournalSink;
@@ -41,9 +40,14 @@ public final class JournalFile implements JournalSink, AutoCloseable {
     /// The number of entries that the engine keeps.
     private static final int EARLIER_MAX = 1000;
 
+    /// An entry, which the writer converts.
+    private interface Line {
+        Map<String, @Nullable Object> tree();
+    }
+
     /// The entries to write. An empty value signals that the journal is closing: polling for that
     /// would cost an idle agent more CPU than its decisions do.
-    private final BlockingQueue<Optional<RecordedDecision>> queue = new ArrayBlockingQueue<>(QUEUE);
+    private final BlockingQueue<Optional<Line>> queue = new ArrayBlockingQueue<>(QUEUE);
 
     private final AtomicLong dropped = new AtomicLong();
     private final ObservationCodec codec = ObservationCodec.writing();
@@ -84,7 +88,17 @@ public final class JournalFile implements JournalSink, AutoCloseable {
 
     @Override
     public void note(RecordedDecision decision) {
-        if (closed || !queue.offer(Optional.of(decision))) {
+        offer(() ->
+                settings.observations() ? codec.write(decision) : codec.entry(decision.entry()));
+    }
+
+    @Override
+    public void noteAction(JournalEntry entry) {
+        offer(() -> codec.entry(entry));
+    }
+
+    private void offer(Line line) {
+        if (closed || !queue.offer(Optional.of(line))) {
             dropped.incrementAndGet();
         }
     }
@@ -138,9 +152,9 @@ public final class JournalFile implements JournalSink, AutoCloseable {
         closeForReopen();
     }
 
-    private void write(RecordedDecision decision) {
+    private void write(Line line) {
         try {
-            opened().append(line(decision));
+            opened().append(Json.compact(redacted(line.tree())) + "\n");
             recovered();
         } catch (IOException e) {
             dropped.incrementAndGet();
@@ -184,15 +198,6 @@ public final class JournalFile implements JournalSink, AutoCloseable {
         if (lost > 0) {
             LOG.log(trouble, "{0} journal entries were not written to {1}", lost, path);
         }
-    }
-
-    private String line(RecordedDecision decision) throws JsonException {
-        return Json.compact(
-                        redacted(
-                                settings.observations()
-                                        ? codec.write(decision)
-                                        : codec.entry(decision.entry())))
-                + "\n";
     }
 
     private @Nullable Object redacted(@Nullable Object tree) {

@@ -11,12 +11,14 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.PostgresManager;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ public final class LocalServer {
     private final ReentrantLock probing = new ReentrantLock();
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<ServerAction>> journals = new CopyOnWriteArrayList<>();
     private volatile @Nullable PostgresManager manager;
 
     /// Starts without a manager.
@@ -48,6 +51,8 @@ public final class LocalServer {
     public PostgresManager attach() {
         PostgresManager next = managers.get();
         Subscription _ = next.onChange(() -> listeners.forEach(Runnable::run));
+        Subscription _ =
+                next.onAction(action -> journals.forEach(journal -> journal.accept(action)));
         replace(next);
         return next;
     }
@@ -109,6 +114,12 @@ public final class LocalServer {
             public Subscription onChange(Runnable wakeUp) {
                 listeners.add(wakeUp);
                 return () -> listeners.remove(wakeUp);
+            }
+
+            @Override
+            public Subscription onAction(Consumer<ServerAction> journal) {
+                journals.add(journal);
+                return () -> journals.remove(journal);
             }
         };
     }

@@ -8,13 +8,12 @@ import io.tamada.pg.archive.RequestLimit.Need;
 import io.tamada.pg.config.file.RestoreGate;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
@@ -198,8 +197,7 @@ public final class ArchiveRequests {
                 RequestLimit.FIRST,
                 () -> {
                     try {
-                        instance.logins.open(instance.logins.replication(upstream))
-                                .close();
+                        instance.logins.open(instance.logins.replication(upstream)).close();
                         upstreamAliveUntil = Deadline.after(time, RequestLimit.TURN);
                     } catch (SQLException _) {
                         upstreamAliveUntil = null;

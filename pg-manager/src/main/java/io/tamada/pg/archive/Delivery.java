@@ -10,11 +10,11 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.format.SourceHistory;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.OrderedSettings;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.wal.ArchiveCommands;
@@ -182,7 +182,10 @@ public final class Delivery implements AutoCloseable {
                             spool::remove,
                             ends);
             // With `always`, the standby's own archiver does it.
-            if (listed && !instance.programs.configured(instance.files.conf(), "archive_mode").equals("always")) {
+            if (listed
+                    && !instance.programs
+                            .configured(instance.files.conf(), "archive_mode")
+                            .equals("always")) {
                 String own =
                         deliver(
                                 commands,
@@ -452,7 +455,9 @@ public final class Delivery implements AutoCloseable {
             }
             // With `always`, a server that keeps running does it.
             if (instance.postmaster.find() == null
-                    || !instance.programs.configured(instance.files.conf(), "archive_mode").equals("always")) {
+                    || !instance.programs
+                            .configured(instance.files.conf(), "archive_mode")
+                            .equals("always")) {
                 String own =
                         deliver(
                                 commands,

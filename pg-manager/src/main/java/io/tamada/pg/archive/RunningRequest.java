@@ -1,9 +1,9 @@
 package io.tamada.pg.archive;
 
 import io.tamada.pg.config.file.RestoreGate;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerProcesses;
 import java.io.IOException;
 import java.util.List;

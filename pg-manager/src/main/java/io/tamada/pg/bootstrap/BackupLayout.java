@@ -2,10 +2,9 @@ package io.tamada.pg.bootstrap;
 
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.os.FileId;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.os.FileId;
 import io.tamada.pg.settings.ProgramOptions;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -39,7 +38,9 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
         Path wal = options.walDirectory();
         if (wal == null && intent.walLink() != null) {
             wal = intent.walLink();
-            arguments.add((instance.programs.version().atLeast(100_000) ? "--waldir=" : "--xlogdir=") + wal);
+            arguments.add(
+                    (instance.programs.version().atLeast(100_000) ? "--waldir=" : "--xlogdir=")
+                            + wal);
         }
         List<Path> tablespaces = new ArrayList<>();
         locations(instance, source)
@@ -83,8 +84,7 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
     /// Returns the source's tablespace locations by OID; empty if the query fails.
     private static Map<String, String> locations(PostgresInstance instance, ServerAddress source) {
         Map<String, String> locations = new TreeMap<>();
-        try (RemoteSession connection =
-                instance.logins.open(instance.logins.asRewind(source))) {
+        try (RemoteSession connection = instance.logins.open(instance.logins.asRewind(source))) {
             connection.rows(TABLESPACES).forEach(row -> locations.put(row.text(0), row.text(1)));
         } catch (SQLException e) {
             LOG.log(

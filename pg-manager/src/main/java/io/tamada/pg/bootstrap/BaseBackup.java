@@ -3,12 +3,11 @@ package io.tamada.pg.bootstrap;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.data.DataReplacement;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.ProgramOptions;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -155,9 +154,8 @@ public final class BaseBackup {
             PostgresInstance instance, ServerAddress source, ProgramOptions options)
             throws IOException, InterruptedException {
         try (ToolLogin login =
-                instance.logins.forTool(source,
-                        instance.settings.replication,
-                        instance.settings.database)) {
+                instance.logins.forTool(
+                        source, instance.settings.replication, instance.settings.database)) {
             Command command =
                     Command.of(arguments(instance, login.directory(), login.conninfo(), options))
                             .with(login.environment())
@@ -192,8 +190,7 @@ public final class BaseBackup {
                         Sql.literal(instance.settings.name.value()),
                         ownSlot ? 1 : 0,
                         Sql.literal(SlotNames.of(instance.settings.name)));
-        try (RemoteSession connection =
-                instance.logins.open(instance.logins.asRewind(source))) {
+        try (RemoteSession connection = instance.logins.open(instance.logins.asRewind(source))) {
             String lacking = connection.one(query);
             return lacking == null || lacking.isEmpty()
                     ? null
@@ -219,9 +216,8 @@ public final class BaseBackup {
             TaskProgress progress)
             throws IOException, InterruptedException {
         try (ToolLogin login =
-                instance.logins.forTool(source,
-                        instance.settings.replication,
-                        instance.settings.database)) {
+                instance.logins.forTool(
+                        source, instance.settings.replication, instance.settings.database)) {
             Command command =
                     Command.of(arguments(instance, Path.of("."), login.conninfo(), options))
                             .plus(more)

@@ -13,11 +13,11 @@ import io.tamada.pg.data.DataRemoval;
 import io.tamada.pg.data.DataReplacement;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.BootstrapSettings;
@@ -313,9 +313,8 @@ public final class Bootstrap {
             throws IOException, InterruptedException {
         ServerAddress address = instance.logins.localAddress(instance.logins.usesSocket());
         try (ToolLogin login =
-                instance.logins.forScript(address,
-                        instance.settings.superuser,
-                        instance.settings.database)) {
+                instance.logins.forScript(
+                        address, instance.settings.superuser, instance.settings.database)) {
             List<String> argv = new ArrayList<>(ShellWords.split(script));
             argv.add(login.conninfo());
             CommandResult result =

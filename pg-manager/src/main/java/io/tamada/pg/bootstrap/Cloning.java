@@ -12,11 +12,11 @@ import io.tamada.pg.data.DataReplacement;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.data.Leftovers;
 import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.rewind.DivergedWal;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.ProgramOptions;
 import io.tamada.pg.settings.RecoverySettings;
@@ -345,9 +345,8 @@ public final class Cloning {
             throws IOException, InterruptedException {
         ServerAddress source = address == null ? instance.settings.listen : address;
         try (ToolLogin login =
-                instance.logins.forScript(source,
-                        instance.settings.replication,
-                        instance.settings.database)) {
+                instance.logins.forScript(
+                        source, instance.settings.replication, instance.settings.database)) {
             List<String> argv = new ArrayList<>(ShellWords.split(method.command()));
             argv.addAll(arguments(instance, method, address == null ? "" : login.conninfo()));
             progress.detail(method.name());

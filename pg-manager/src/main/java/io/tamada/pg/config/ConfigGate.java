@@ -12,8 +12,8 @@ import io.tamada.pg.config.trial.LastGood;
 import io.tamada.pg.config.trial.TrialOutcome;
 import io.tamada.pg.config.trial.Trials;
 import io.tamada.pg.config.trial.Verdict;
-import io.tamada.pg.os.Background;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.os.Background;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.Parameters;
@@ -52,7 +52,8 @@ final class ConfigGate {
         Verdict verdict = trials.verdict(role);
         if (verdict == null) {
             ServerConfig wanted =
-                    Candidate.of(instance.settings, cluster, instance.programs.version(), role).config();
+                    Candidate.of(instance.settings, cluster, instance.programs.version(), role)
+                            .config();
             ServerConfig present = Objects.requireNonNullElse(lastGood.inForce(instance), wanted);
             ServerConfig config = wanted.with(wanted.changesFrom(present), present);
             return new Choice(config, config, Set.of());

@@ -8,8 +8,8 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.archive.Backlog;
 import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.os.Signal;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Parameters;
@@ -118,7 +118,8 @@ public final class ConfigWriter {
         recoveryProblems =
                 standby ? RecoverySettings.problems(instance.settings, cluster) : List.of();
         logNewProblems();
-        return new Plan(choice, StandbySlots.managed(parameters, cluster, instance.programs.version()));
+        return new Plan(
+                choice, StandbySlots.managed(parameters, cluster, instance.programs.version()));
     }
 
     public MemberRole role(boolean standby) {

@@ -1,6 +1,5 @@
 package io.tamada.pg.config;
 
-import io.tamada.pg.server.ServerStatus;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
@@ -14,12 +13,13 @@ import io.tamada.pg.ConfigurationCheck;
 import io.tamada.pg.config.ConfigWriter.Plan;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.server.Changes;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.server.StartErrors;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.Binaries;
@@ -161,8 +161,10 @@ public final class Configuration implements AutoCloseable {
             memory.files.requestRewrite();
         }
         memory.files.serverStarts(parameters.raised());
-        current.get().checkpointer.startsWith(
-                parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ""));
+        current.get()
+                .checkpointer
+                .startsWith(
+                        parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ""));
         obstacle = null;
         boolean _ = rewrites.observed(FILES, null);
         return parameters;
@@ -437,7 +439,9 @@ public final class Configuration implements AutoCloseable {
 
     public static boolean isReady(PostgresInstance instance) {
         Postmaster.Running running = instance.postmaster.find();
-        return running != null && ServerStatus.of(running.file(), instance.data.version(), instance.sql).equals("ready");
+        return running != null
+                && ServerStatus.of(running.file(), instance.data.version(), instance.sql)
+                        .equals("ready");
     }
 
     /// Applies pending configuration to a server that has just become ready or changed its role.

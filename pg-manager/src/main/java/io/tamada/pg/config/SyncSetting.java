@@ -2,8 +2,8 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.ReplicationMode;
-import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Parameters;
 import java.io.IOException;
@@ -57,7 +57,8 @@ public final class SyncSetting {
         }
         return written != null
                 ? written
-                : instance.programs.configured(instance.files.conf(), Parameters.SYNCHRONOUS_STANDBY_NAMES);
+                : instance.programs.configured(
+                        instance.files.conf(), Parameters.SYNCHRONOUS_STANDBY_NAMES);
     }
 
     public static String inForce(PostgresInstance instance) throws SQLException {

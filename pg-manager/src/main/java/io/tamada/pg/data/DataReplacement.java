@@ -2,11 +2,11 @@ package io.tamada.pg.data;
 
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.CheckedDirectories;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.Mounts;
-import io.tamada.pg.instance.PostgresInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +84,8 @@ public final class DataReplacement {
         Path root = instance.data.root();
         boolean created = Files.notExists(root);
         checked.pin(DurableFiles.createDirectories(root));
-        List<String> more = instance.programs.version().atLeast(100_000) ? List.of("--no-clean") : List.of();
+        List<String> more =
+                instance.programs.version().atLeast(100_000) ? List.of("--no-clean") : List.of();
         CommandResult result = instance.writers.run(program.plus(more).in(root), checked);
         checked.unpin(root);
         if (created && result.succeeded()) {

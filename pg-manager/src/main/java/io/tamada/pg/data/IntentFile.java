@@ -1,12 +1,11 @@
 package io.tamada.pg.data;
 
-import io.tamada.pg.settings.ServerSettings;
-import java.util.function.Supplier;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.RuntimeFiles;
+import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.tamada.pg.data;
 
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.FileId;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.ServerIdentity;
-import io.tamada.pg.instance.PostgresInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

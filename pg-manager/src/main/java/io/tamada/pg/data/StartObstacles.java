@@ -1,7 +1,7 @@
 package io.tamada.pg.data;
 
-import io.tamada.pg.os.Mounts;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.os.Mounts;
 import io.tamada.pg.server.StartRecord;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package io.tamada.pg.format;
 
-import io.tamada.pg.sql.PgVersion;
-import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.os.OwnUser;
-import io.tamada.pg.os.HostException;
-import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.HostException;
+import io.tamada.pg.os.OwnUser;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.sql.PgVersion;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,8 @@ public final class Programs {
     /// or the name.
     ///
     /// @throws HostException if PostgreSQL could not be asked
-    public String configured(Path conf, String parameter) throws HostException, InterruptedException {
+    public String configured(Path conf, String parameter)
+            throws HostException, InterruptedException {
         CommandResult result =
                 runner.run(
                         Command.of(

@@ -2,8 +2,8 @@ package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
-import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
 import java.io.InputStream;

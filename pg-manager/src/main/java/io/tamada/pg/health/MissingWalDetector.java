@@ -6,15 +6,14 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.WalSegment;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.OpenWal;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerProcesses;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -194,7 +193,11 @@ public final class MissingWalDetector {
                                 (_, _, _) -> {});
             }
             // The source has the segment, so the problem is the slot or is local.
-            return new Diagnosis(null, false, ServerLog.lastReplicationError(ServerLog.file(instance.settings, instance.data)));
+            return new Diagnosis(
+                    null,
+                    false,
+                    ServerLog.lastReplicationError(
+                            ServerLog.file(instance.settings, instance.data)));
         } catch (SQLException e) {
             return new Diagnosis(WalStream.isGone(e) ? name : null, false, Sql.problem(e));
         } catch (InterruptedException e) {

@@ -6,7 +6,6 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.source.LoginRehearsal;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;

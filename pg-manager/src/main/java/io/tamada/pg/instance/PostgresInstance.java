@@ -1,41 +1,27 @@
 package io.tamada.pg.instance;
 
-import io.tamada.pg.server.OrphanedProcesses;
-import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.Checkpointer;
-import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.source.SourceCheck;
-import io.tamada.pg.login.Logins;
-import io.tamada.pg.format.Programs;
+import io.tamada.pg.action.Actions;
 import io.tamada.pg.config.file.AutoConf;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.IntentFile;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.PostmasterFile;
-import io.tamada.pg.hba.InitialRules;
-import io.tamada.pg.internal.Credentials;
-import io.tamada.pg.os.Command;
-import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.DataWriters;
-import io.tamada.pg.os.HostException;
 import io.tamada.pg.os.Mounts;
-import io.tamada.pg.os.OwnUser;
+import io.tamada.pg.server.Checkpointer;
+import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.server.OrphanedProcesses;
+import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.KeptSession;
-import io.tamada.pg.sql.LocalAddress;
-import io.tamada.pg.sql.PgVersion;
-import io.tamada.pg.sql.ServerAddress;
-import io.tamada.pg.sql.SessionOptions;
-import io.tamada.pg.sql.Sql;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +42,7 @@ public final class PostgresInstance {
     public final Programs programs;
     public final Logins logins;
     public final SourceCheck sources;
+    public final Actions actions;
     public final Checkpointer checkpointer;
     public final ClosedStandby closed;
     public final OrphanedProcesses orphans;
@@ -64,8 +51,11 @@ public final class PostgresInstance {
 
     /// @param current returns the current settings, which all components follow
     public PostgresInstance(
-            Supplier<ServerSettings> current, CommandRunner runner, KeptSession sql) {
-        this(current, runner, sql, null);
+            Supplier<ServerSettings> current,
+            CommandRunner runner,
+            Actions actions,
+            KeptSession sql) {
+        this(current, runner, actions, sql, null);
     }
 
     /// Returns an instance apart from the manager's, without a persistent session.
@@ -73,6 +63,7 @@ public final class PostgresInstance {
         return new PostgresInstance(
                 () -> settings,
                 new CommandRunner(),
+                new Actions(() -> false),
                 new KeptSession(_ -> {
                     throw new SQLException("this instance keeps no session");
                 }));
@@ -80,7 +71,7 @@ public final class PostgresInstance {
 
     /// Returns the same server with other settings.
     public PostgresInstance with(ServerSettings changed) {
-        return new PostgresInstance(() -> changed, runner, sql, postmaster);
+        return new PostgresInstance(() -> changed, runner, actions, sql, postmaster);
     }
 
     /// Returns the same components, after the current settings have become these.
@@ -103,6 +94,7 @@ public final class PostgresInstance {
         programs = same.programs;
         logins = same.logins;
         sources = same.sources;
+        actions = same.actions;
         checkpointer = same.checkpointer;
         closed = same.closed;
         orphans = same.orphans;
@@ -111,9 +103,11 @@ public final class PostgresInstance {
     private PostgresInstance(
             Supplier<ServerSettings> current,
             CommandRunner runner,
+            Actions actions,
             KeptSession sql,
             @Nullable Postmaster earlier) {
         this.sql = sql;
+        this.actions = actions;
         this.runner = runner;
         settings = current.get();
         writers = new DataWriters(settings.dataDir, runner);
@@ -129,7 +123,7 @@ public final class PostgresInstance {
         sources = new SourceCheck(current, logins);
         checkpointer = new Checkpointer(data, postmaster, sql);
         closed = new ClosedStandby(data, control, postmaster, sql);
-        orphans = new OrphanedProcesses(data, binaries, writers);
+        orphans = new OrphanedProcesses(data, binaries, writers, actions);
     }
 
     /// Returns null if the data directory is writable or can be created, otherwise the problem and
@@ -158,5 +152,4 @@ public final class PostgresInstance {
                 + System.getProperty("user.name")
                 + ": change its owner";
     }
-
 }

@@ -1,17 +1,17 @@
 package io.tamada.pg.login;
 
-import io.tamada.pg.sql.SessionOptions;
-import io.tamada.pg.sql.PgVersion;
-import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.os.Command;
-import io.tamada.pg.internal.Credentials;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.format.DataDirectory;
-import java.util.Objects;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.sql.SessionOptions;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

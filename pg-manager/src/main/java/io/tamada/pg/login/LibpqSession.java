@@ -52,8 +52,7 @@ final class LibpqSession implements RemoteSession {
 
     /// Logs in once. libpq gives no SQLSTATE for a failed login, so it counts as
     /// [refused][Sql#isLoginRefused] if the server is [available][Sql#requireAvailable].
-    static LibpqSession open(Clients clients, Sql.Target target)
-            throws SQLException {
+    static LibpqSession open(Clients clients, Sql.Target target) throws SQLException {
         LibpqSession session;
         try {
             session =

@@ -1,25 +1,25 @@
 package io.tamada.pg.login;
 
-import io.tamada.pg.sql.Sql;
-import io.tamada.pg.sql.SessionOptions;
-import io.tamada.pg.sql.ServerAddress;
-import io.tamada.pg.sql.RemoteSession;
-import io.tamada.pg.sql.PgVersion;
-import io.tamada.pg.sql.LocalAddress;
-import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.internal.Credentials;
-import io.tamada.pg.hba.InitialRules;
-import io.tamada.pg.format.PostmasterFile;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.config.file.ConfigFiles;
-import java.util.List;
-import java.time.Duration;
-import java.sql.SQLException;
-import java.sql.Connection;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.PostmasterFile;
+import io.tamada.pg.hba.InitialRules;
+import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.LocalAddress;
+import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.sql.RemoteSession;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.SessionOptions;
+import io.tamada.pg.sql.Sql;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 
 /// Logs in to the local server and to others, for the agent and for PostgreSQL's programs.
@@ -54,7 +54,11 @@ public final class Logins {
         DataDirectory data = new DataDirectory(settings.dataDir);
         Binaries binaries = new Binaries(() -> settings);
         return new Logins(
-                () -> settings, data, new Postmaster(data, binaries), binaries, new CommandRunner());
+                () -> settings,
+                data,
+                new Postmaster(data, binaries),
+                binaries,
+                new CommandRunner());
     }
 
     private ServerSettings settings() {

@@ -12,8 +12,7 @@ import java.sql.SQLException;
 final class RemoteLogin {
     private RemoteLogin() {}
 
-    static RemoteSession open(Clients clients, Sql.Target target)
-            throws SQLException {
+    static RemoteSession open(Clients clients, Sql.Target target) throws SQLException {
         if (LibpqEnvironment.ofProcess().beyondDriver(target.role().tls()) != null) {
             return LibpqSession.open(clients, target);
         }
@@ -29,8 +28,7 @@ final class RemoteLogin {
 
     /// If the server rejects both, the driver has its SQLSTATE.
     private static RemoteSession withLibpq(
-            Clients clients, Sql.Target target, SQLException ofDriver)
-            throws SQLException {
+            Clients clients, Sql.Target target, SQLException ofDriver) throws SQLException {
         try {
             return LibpqSession.open(clients, target);
         } catch (SQLException e) {

@@ -1,13 +1,11 @@
 package io.tamada.pg.login;
 
-import io.tamada.pg.sql.ServerAddress;
-import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.config.file.ConfigFiles;
-import java.util.function.Supplier;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.hba.PeerRule;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +15,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Logs in to a restored cluster that does not have the configured passwords yet.
@@ -39,8 +38,7 @@ final class TemporaryLogin {
     }
 
     /// Opens a connection, without the temporary rule if the server allows that.
-    Connection open(Sql.Target target, Supplier<ServerAddress> socket)
-            throws SQLException {
+    Connection open(Sql.Target target, Supplier<ServerAddress> socket) throws SQLException {
         try {
             return Sql.open(target);
         } catch (SQLException e) {

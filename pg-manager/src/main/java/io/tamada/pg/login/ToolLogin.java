@@ -35,8 +35,7 @@ public final class ToolLogin implements AutoCloseable {
     }
 
     /// Returns the login of one of PostgreSQL's programs.
-    static ToolLogin to(
-            Clients clients, ServerAddress address, Credentials role, String database)
+    static ToolLogin to(Clients clients, ServerAddress address, Credentials role, String database)
             throws IOException, InterruptedException {
         ToolLogin login =
                 of(clients, address, role, ConnInfo.to(address, role, database).withKeepalives());

@@ -2,9 +2,9 @@ package io.tamada.pg.replication;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.time.Deadline;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -60,7 +60,8 @@ final class CopyAdvancer {
     }
 
     private void advanceIn(PostgresInstance instance, String database, List<Copy> copies) {
-        try (Connection there = Sql.open(instance.logins.local().into(database).withTimeout(TIMEOUT))) {
+        try (Connection there =
+                Sql.open(instance.logins.local().into(database).withTimeout(TIMEOUT))) {
             for (Copy copy : copies) {
                 advanceOne(there, copy);
             }

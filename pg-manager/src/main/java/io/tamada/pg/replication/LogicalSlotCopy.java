@@ -8,7 +8,6 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -69,8 +68,7 @@ public final class LogicalSlotCopy {
             throw new IOException("there is no leader to copy slots from");
         }
         LogicalSlotCopy copy = new LogicalSlotCopy(instance, address);
-        try (RemoteSession connection =
-                instance.logins.open(instance.logins.asRewind(address))) {
+        try (RemoteSession connection = instance.logins.open(instance.logins.asRewind(address))) {
             copy.read(connection, names);
             copy.checkRoom();
             return copy;

@@ -6,11 +6,10 @@ import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -114,8 +113,7 @@ public final class SlotProof {
         if (address == null) {
             return new OrderResult.Failed("there is no leader to query");
         }
-        try (RemoteSession primary =
-                instance.logins.open(instance.logins.asRewind(address))) {
+        try (RemoteSession primary = instance.logins.open(instance.logins.asRewind(address))) {
             Integer kept = keptFor(order.feedbackSlot(), primary);
             if (kept != null && horizon != null && !isBefore(kept, horizon)) {
                 for (var slot : instance.sql.call(here -> covered(here, kept)).entrySet()) {
@@ -183,8 +181,7 @@ public final class SlotProof {
             throws SQLException {
         String options = version >= 170_000 ? "(two_phase, failover)::text" : "two_phase::text";
         List<RemoteSession.Row> rows;
-        try (RemoteSession primary =
-                instance.logins.open(instance.logins.asRewind(leader))) {
+        try (RemoteSession primary = instance.logins.open(instance.logins.asRewind(leader))) {
             rows =
                     primary.rows(
                             "SELECT slot_name, "

@@ -7,7 +7,6 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.wal.RemoteWal;
@@ -60,8 +59,7 @@ public final class SlotWal implements AutoCloseable {
 
     /// Fails if the missing segments would not fit.
     void checkSpace() throws IOException, SQLException, InterruptedException {
-        try (RemoteSession connection =
-                instance.logins.open(instance.logins.asRewind(source))) {
+        try (RemoteSession connection = instance.logins.open(instance.logins.asRewind(source))) {
             var _ = fitting(missing(connection));
         }
     }

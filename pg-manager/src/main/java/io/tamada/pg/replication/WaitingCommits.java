@@ -1,9 +1,8 @@
 package io.tamada.pg.replication;
 
 import io.tamada.pg.config.Configuration;
-import io.tamada.pg.os.Job;
-import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.os.Job;
 import io.tamada.pg.sql.KeptSession;
 import java.sql.SQLException;
 import java.time.Duration;

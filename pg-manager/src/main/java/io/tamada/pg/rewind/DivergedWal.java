@@ -11,12 +11,11 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.format.WalSegment;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -122,8 +121,7 @@ public final class DivergedWal {
 
     private static SourceHistory history(PostgresInstance instance, ServerAddress source)
             throws IOException {
-        try (RemoteSession connection =
-                instance.logins.open(instance.logins.replication(source))) {
+        try (RemoteSession connection = instance.logins.open(instance.logins.replication(source))) {
             return SourceHistory.read(connection);
         } catch (SQLException e) {
             throw new IOException(

@@ -1,6 +1,5 @@
 package io.tamada.pg.rewind;
 
-import io.tamada.pg.server.ServerStatus;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
@@ -12,13 +11,12 @@ import io.tamada.pg.format.BranchStart;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.format.WalRecords;
-import io.tamada.pg.rewind.WalComparison.Local;
-import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.rewind.WalComparison.Local;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.DriverSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -126,7 +124,9 @@ public final class DivergenceCheck {
         Postmaster.Running running = instance.postmaster.find();
         if (running != null) {
             Local asked = askRunning(instance);
-            if (asked != null || ServerStatus.of(running.file(), instance.data.version(), instance.sql).equals("ready")) {
+            if (asked != null
+                    || ServerStatus.of(running.file(), instance.data.version(), instance.sql)
+                            .equals("ready")) {
                 return asked;
             }
         }

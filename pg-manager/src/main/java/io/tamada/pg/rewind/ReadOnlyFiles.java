@@ -2,7 +2,6 @@ package io.tamada.pg.rewind;
 
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.instance.PostgresInstance;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -79,8 +78,7 @@ final class ReadOnlyFiles implements AutoCloseable {
 
     private boolean sourceHas(Path file) throws IOException {
         String name = instance.data.root().relativize(file).toString();
-        try (RemoteSession connection =
-                instance.logins.open(instance.logins.asRewind(source))) {
+        try (RemoteSession connection = instance.logins.open(instance.logins.asRewind(source))) {
             return connection.one("SELECT size FROM pg_stat_file(" + Sql.literal(name) + ", true)")
                     != null;
         } catch (SQLException e) {

@@ -4,7 +4,6 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.instance.PostgresInstance;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.timeline.HistoryFiles;

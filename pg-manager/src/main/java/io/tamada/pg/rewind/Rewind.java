@@ -17,14 +17,12 @@ import io.tamada.pg.data.Intent;
 import io.tamada.pg.data.StartObstacles;
 import io.tamada.pg.format.ServerMessages;
 import io.tamada.pg.format.SourceHistory;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.server.OrphanedProcesses;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -143,15 +141,15 @@ public final class Rewind {
         }
         progress.detail("pg_rewind from " + address.urlForm());
         try (ToolLogin login =
-                        instance.logins.forTool(address,
-                                instance.logins.rewindRole(),
-                                instance.settings.database);
+                        instance.logins.forTool(
+                                address, instance.logins.rewindRole(), instance.settings.database);
                 ReadOnlyFiles readOnly = new ReadOnlyFiles(instance, address)) {
             boolean restoresItself = restoresItself(instance);
             Map<Timeline, Lsn> former = ownTimelines(instance);
             readOnly.makeWritable();
             instance.intents.write(
-                    Intent.of(Intent.Kind.REWIND, instance.programs.version().majorText(), Map.of()));
+                    Intent.of(
+                            Intent.Kind.REWIND, instance.programs.version().majorText(), Map.of()));
             RemovedWal removed =
                     new RemovedWal(
                             instance,
@@ -193,8 +191,7 @@ public final class Rewind {
     /// Returns null if it cannot be read.
     private static @Nullable SourceHistory historyOf(
             PostgresInstance instance, ServerAddress source) {
-        try (RemoteSession connection =
-                instance.logins.open(instance.logins.replication(source))) {
+        try (RemoteSession connection = instance.logins.open(instance.logins.replication(source))) {
             return SourceHistory.read(connection);
         } catch (SQLException e) {
             return null;
@@ -205,8 +202,7 @@ public final class Rewind {
     /// not have flushed that far, and after a page header no record ends there. A commit passes it,
     /// and needs no privilege.
     private static void writeWal(PostgresInstance instance, ServerAddress source) {
-        try (RemoteSession connection =
-                instance.logins.open(instance.logins.asRewind(source))) {
+        try (RemoteSession connection = instance.logins.open(instance.logins.asRewind(source))) {
             connection.rows(
                     "SELECT set_config('synchronous_commit', 'local', false), txid_current()");
         } catch (SQLException e) {
@@ -250,7 +246,9 @@ public final class Rewind {
         PgVersion version = instance.programs.version();
         boolean ownConfig = !instance.settings.configDir.equals(instance.data.root());
         return (version.atLeast(150_000) || (version.atLeast(130_000) && !ownConfig))
-                && !instance.programs.configured(instance.files.conf(), "restore_command").isEmpty();
+                && !instance.programs
+                        .configured(instance.files.conf(), "restore_command")
+                        .isEmpty();
     }
 
     private CommandResult rewind(

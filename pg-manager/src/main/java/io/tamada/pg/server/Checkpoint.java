@@ -1,7 +1,7 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.sql.PgVersion;
 import io.tamada.ha.port.PlatformThreads;
+import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -38,9 +38,7 @@ public final class Checkpoint {
             throws InterruptedException {
         return run(
                 target,
-                version.atLeast(190_000)
-                        ? "CHECKPOINT (FLUSH_UNLOGGED)"
-                        : "CHECKPOINT",
+                version.atLeast(190_000) ? "CHECKPOINT (FLUSH_UNLOGGED)" : "CHECKPOINT",
                 atMost,
                 giveUp);
     }

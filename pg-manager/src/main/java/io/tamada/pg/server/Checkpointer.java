@@ -1,8 +1,8 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
@@ -83,10 +83,7 @@ public final class Checkpointer {
     public boolean hasRead() throws SQLException {
         try {
             return "t".equals(sql.one(HAS_READ))
-                    || rests(
-                            data.version().atLeast(100_000)
-                                    ? byWaitEvent()
-                                    : byTitle());
+                    || rests(data.version().atLeast(100_000) ? byWaitEvent() : byTitle());
         } catch (SQLException e) {
             if (!Sql.isStarting(e)) {
                 throw e;

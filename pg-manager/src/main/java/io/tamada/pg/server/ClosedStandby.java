@@ -1,6 +1,5 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.sql.KeptSession;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
@@ -10,6 +9,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalEnd;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -53,7 +53,8 @@ public final class ClosedStandby {
     private final Postmaster postmaster;
     private final KeptSession sql;
 
-    public ClosedStandby(DataDirectory data, ControlFile control, Postmaster postmaster, KeptSession sql) {
+    public ClosedStandby(
+            DataDirectory data, ControlFile control, Postmaster postmaster, KeptSession sql) {
         this.data = data;
         this.control = control;
         this.postmaster = postmaster;
@@ -64,8 +65,7 @@ public final class ClosedStandby {
     ///
     /// @return null while it is not consistent, replays the WAL that it started with, or may be
     ///   about to open
-    public @Nullable Wal examine(long nowNanos)
-            throws InterruptedException {
+    public @Nullable Wal examine(long nowNanos) throws InterruptedException {
         OsProcess startup =
                 data.hasStandbySignal() ? ServerProcesses.listedStartup(postmaster) : null;
         if (startup == null) {
@@ -91,8 +91,7 @@ public final class ClosedStandby {
 
     /// Runs a query for a standby's WAL position, or returns the end of its WAL if it refuses
     /// connections.
-    public Lsn position(String query)
-            throws SQLException, InterruptedException {
+    public Lsn position(String query) throws SQLException, InterruptedException {
         try {
             String position = sql.one(query);
             return position == null ? Lsn.ZERO : Lsn.parse(position);
@@ -117,10 +116,7 @@ public final class ClosedStandby {
     /// Returns null unless the WAL reaches a consistent state.
     ///
     /// @param waits whether replay has reached the end of the WAL
-    private @Nullable Wal read(
-            OsProcess startup,
-            boolean waits,
-            @Nullable OsProcess receiver)
+    private @Nullable Wal read(OsProcess startup, boolean waits, @Nullable OsProcess receiver)
             throws InterruptedException {
         ControlFile.Read read = control.recent(CONTROL_WAIT);
         Lsn consistent = read == null ? null : read.control().minRecoveryEnd();
@@ -155,8 +151,7 @@ public final class ClosedStandby {
         }
     }
 
-    private Timeline newestWithWal(ControlFile.Read read)
-            throws IOException {
+    private Timeline newestWithWal(ControlFile.Read read) throws IOException {
         return DataDirectory.names(data.walDirectory(), _ -> true).stream()
                 .flatMap(name -> Stream.ofNullable(WalSegment.parse(name, read.segmentSize())))
                 .map(WalSegment::timeline)
@@ -168,12 +163,10 @@ public final class ClosedStandby {
     ///
     /// @return null unless the standby has WAL of that timeline, and it continues the control
     ///   file's
-    private @Nullable Lsn endOnLater(
-            ControlFile.Read read, Timeline later, Lsn consistent)
+    private @Nullable Lsn endOnLater(ControlFile.Read read, Timeline later, Lsn consistent)
             throws IOException {
         Timeline own = read.control().latestTimeline();
-        TimelineHistory history =
-                own.isBefore(later) ? data.effectiveHistory(later) : null;
+        TimelineHistory history = own.isBefore(later) ? data.effectiveHistory(later) : null;
         if (history == null
                 || history.switches().stream()
                         .noneMatch(fork ->
@@ -184,11 +177,9 @@ public final class ClosedStandby {
         return end != null && end.isAfter(history.last().at()) ? end : null;
     }
 
-    private @Nullable Lsn end(
-            ControlFile.Read read, Timeline timeline, Lsn known)
+    private @Nullable Lsn end(ControlFile.Read read, Timeline timeline, Lsn known)
             throws IOException {
-        return new WalEnd(
-                        data.walDirectory(), timeline, read.segmentSize(), read.pageSize())
+        return new WalEnd(data.walDirectory(), timeline, read.segmentSize(), read.pageSize())
                 .after(known);
     }
 }

@@ -2,14 +2,12 @@ package io.tamada.pg.server;
 
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
-import io.tamada.pg.settings.Parameters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /// Removes stale lock files of a killed server that PostgreSQL does not remove itself.

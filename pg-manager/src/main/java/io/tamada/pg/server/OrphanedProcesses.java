@@ -1,7 +1,9 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.os.DataWriters;
+import io.tamada.pg.action.Action;
+import io.tamada.pg.action.Actions;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.settings.Binaries;
@@ -17,8 +19,11 @@ public final class OrphanedProcesses {
     private final DataDirectory data;
     private final Binaries binaries;
     private final DataWriters writers;
+    private final Actions actions;
 
-    public OrphanedProcesses(DataDirectory data, Binaries binaries, DataWriters writers) {
+    public OrphanedProcesses(
+            DataDirectory data, Binaries binaries, DataWriters writers, Actions actions) {
+        this.actions = actions;
         this.data = data;
         this.binaries = binaries;
         this.writers = writers;
@@ -33,11 +38,22 @@ public final class OrphanedProcesses {
 
     /// Kills these processes. Use only when the data will be replaced anyway.
     public void end() throws InterruptedException {
+        var _ =
+                actions.perform(
+                        Action.KILL_ORPHANED_PROGRAMS,
+                        "they have outlived an earlier agent",
+                        this::kill);
+    }
+
+    private List<String> kill() throws InterruptedException {
+        List<OsProcess> found = new ArrayList<>(writers.alive());
         boolean _ = writers.kill();
         for (OsProcess process : unrecorded()) {
+            found.add(process);
             process.signal(Signal.KILL);
             boolean _ = process.awaitExit(Binaries.QUICK);
         }
+        return found.stream().map(process -> Long.toString(process.pid())).toList();
     }
 
     /// Patroni and earlier releases leave no record, so only these two can be found.

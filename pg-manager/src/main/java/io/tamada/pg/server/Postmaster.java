@@ -1,6 +1,5 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.os.FileId;
@@ -9,6 +8,7 @@ import io.tamada.pg.os.RuntimeFiles;
 import io.tamada.pg.os.ServerIdentity;
 import io.tamada.pg.os.ServerRecord;
 import io.tamada.pg.os.Signal;
+import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -100,8 +100,7 @@ public final class PublishedAddress {
                 new ServerAddress(
                         running.file().listenAddress(), Integer.toString(running.file().port()));
         try {
-            Matcher option =
-                    OPTION.matcher(Files.readString(data.file("postmaster.opts")));
+            Matcher option = OPTION.matcher(Files.readString(data.file("postmaster.opts")));
             ServerAddress all =
                     option.find() ? new ServerAddress(option.group(1), first.port()) : first;
             return hosts(all).contains(first.host()) ? all : first;

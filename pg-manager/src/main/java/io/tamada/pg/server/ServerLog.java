@@ -1,9 +1,9 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.ServerMessages;
+import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;

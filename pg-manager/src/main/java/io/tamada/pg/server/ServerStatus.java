@@ -1,9 +1,9 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.sql.Sql;
-import io.tamada.pg.sql.PgVersion;
-import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.format.PostmasterFile;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 
 /// Tells how far the server has started.

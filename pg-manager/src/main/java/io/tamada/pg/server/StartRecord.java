@@ -1,11 +1,11 @@
 package io.tamada.pg.server;
 
-import io.tamada.ha.model.MemberName;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.settings.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,9 +102,7 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
         }
         try {
             DurableFiles.write(
-                    data.file(FILE),
-                    Json.compact(file),
-                    DurableFiles.permissionsIn(data.root()));
+                    data.file(FILE), Json.compact(file), DurableFiles.permissionsIn(data.root()));
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,

@@ -1,6 +1,5 @@
 package io.tamada.pg.settings;
 
-import java.util.function.Supplier;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
@@ -9,7 +8,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Locates the PostgreSQL binaries on this host.

@@ -1,12 +1,11 @@
 package io.tamada.pg.source;
 
-import io.tamada.pg.sql.DriverSession;
-import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.login.Logins;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.DriverSession;
 import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -52,8 +51,7 @@ public final class LoginRehearsal {
 
     /// Whether a promotion changes the access rules, so that a login to a standby proves nothing.
     public boolean rulesDependOnRole() {
-        return !settings.hba.byRole().isEmpty()
-                || !settings.ident.byRole().isEmpty();
+        return !settings.hba.byRole().isEmpty() || !settings.ident.byRole().isEmpty();
     }
 
     /// Connects as the agent does to its own server.
@@ -86,8 +84,7 @@ public final class LoginRehearsal {
     public void replicate(ServerAddress address) throws SQLException {
         var _ =
                 attempt(
-                        logins.replication(address)
-                                .withTimeout(Duration.ofSeconds(15)),
+                        logins.replication(address).withTimeout(Duration.ofSeconds(15)),
                         session -> session.one("IDENTIFY_SYSTEM"));
     }
 
@@ -95,10 +92,8 @@ public final class LoginRehearsal {
     ///
     /// @return how the server differs; null if it may be the expected one
     public @Nullable String replicate(ExpectedServer server) throws SQLException {
-        if (settings.replication.password() != null
-                && !Pgpass.isWritable(settings.pgpass)) {
-            throw new SQLException(
-                    "postgresql.pgpass: cannot write " + settings.pgpass, NO_LOGIN);
+        if (settings.replication.password() != null && !Pgpass.isWritable(settings.pgpass)) {
+            throw new SQLException("postgresql.pgpass: cannot write " + settings.pgpass, NO_LOGIN);
         }
         return attempt(logins.replication(address(server)), server::differenceFrom);
     }
@@ -112,9 +107,7 @@ public final class LoginRehearsal {
             throw new SQLException(missing, NO_LOGIN);
         }
         String millis =
-                attempt(
-                        logins.asRewind(address(server)),
-                        session -> session.one(AS_REWIND));
+                attempt(logins.asRewind(address(server)), session -> session.one(AS_REWIND));
         Instant started = server.started();
         return millis != null
                         && started != null

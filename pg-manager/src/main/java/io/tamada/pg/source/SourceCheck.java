@@ -1,15 +1,13 @@
 package io.tamada.pg.source;
 
-import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.login.Logins;
-import java.util.function.Supplier;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.format.SourceHistory;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.server.Checkpoint;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.DriverSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -17,6 +15,7 @@ import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that a source server is a primary. Only a primary may be used for a timeline comparison
@@ -58,8 +57,7 @@ public final class SourceCheck {
         if (cluster == null || address == null) {
             return null;
         }
-        try (RemoteSession connection =
-                logins.open(logins.replication(address))) {
+        try (RemoteSession connection = logins.open(logins.replication(address))) {
             String found = SourceHistory.Identity.of(connection).systemId();
             return found.equals(cluster.value())
                     ? null
@@ -90,10 +88,8 @@ public final class SourceCheck {
     }
 
     /// Returns null if the server is a primary, otherwise why it cannot be used.
-    public @Nullable String refusal(ServerAddress address)
-            throws SQLException {
-        try (RemoteSession connection =
-                logins.open(logins.replication(address))) {
+    public @Nullable String refusal(ServerAddress address) throws SQLException {
+        try (RemoteSession connection = logins.open(logins.replication(address))) {
             return refusal(address, connection);
         }
     }

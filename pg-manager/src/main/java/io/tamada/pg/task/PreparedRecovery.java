@@ -7,7 +7,6 @@ import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -73,7 +72,9 @@ final class PreparedRecovery {
             return null;
         }
         for (String target : TARGETS) {
-            if (!(modern ? instance.programs.configured(instance.files.conf(), target) : instance.files.recoverySetting(target))
+            if (!(modern
+                            ? instance.programs.configured(instance.files.conf(), target)
+                            : instance.files.recoverySetting(target))
                     .isEmpty()) {
                 return target;
             }
@@ -90,8 +91,7 @@ final class PreparedRecovery {
         if (address == null || own == null) {
             return false;
         }
-        try (RemoteSession session =
-                instance.logins.open(instance.logins.replication(address))) {
+        try (RemoteSession session = instance.logins.open(instance.logins.replication(address))) {
             SourceHistory.Identity theirs = SourceHistory.Identity.of(session);
             return theirs.systemId().equals(own.control().systemId().value())
                     && theirs.timeline().value() > own.control().latestTimeline().value()

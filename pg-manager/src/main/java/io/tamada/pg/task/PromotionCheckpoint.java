@@ -2,11 +2,11 @@ package io.tamada.pg.task;
 
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Checkpoint;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerProcesses;
@@ -47,7 +47,8 @@ public final class PromotionCheckpoint {
         boolean done = false;
         try {
             ProgressMeter meter =
-                    ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(instance.postmaster));
+                    ProgressMeter.ofWork(
+                            time, () -> ServerProcesses.checkpointer(instance.postmaster));
             done =
                     Checkpoint.run(
                             instance.logins.local(),

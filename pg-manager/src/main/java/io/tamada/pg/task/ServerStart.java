@@ -1,7 +1,5 @@
 package io.tamada.pg.task;
 
-import java.util.Set;
-import io.tamada.pg.server.ServerStatus;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.TaskResult;
@@ -13,17 +11,17 @@ import io.tamada.pg.archive.UnmarkedSegments;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.data.CopyMark;
 import io.tamada.pg.data.StartObstacles;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.DetachedLauncher;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.LockFiles;
-import io.tamada.pg.server.OrphanedProcesses;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
@@ -38,6 +36,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Starts the server and waits until it accepts connections.
@@ -143,7 +142,8 @@ public final class ServerStart {
             makeDirectories(instance, parameters);
             LockFiles locks = new LockFiles(instance.data, instance.postmaster);
             locks.releaseData();
-            locks.releaseSockets(socketDirectories(instance, parameters), instance.settings.listen.firstPort());
+            locks.releaseSockets(
+                    socketDirectories(instance, parameters), instance.settings.listen.firstPort());
             ServerLog log = ServerLog.openAt(ServerLog.file(instance.settings, instance.data));
             OsProcess process = launch(instance, parameters, fence);
             if (process == null) {
@@ -215,7 +215,9 @@ public final class ServerStart {
             // statistics.
             boolean _ =
                     instance.data
-                            .file(instance.programs.configured(instance.files.conf(), "stats_temp_directory"))
+                            .file(
+                                    instance.programs.configured(
+                                            instance.files.conf(), "stats_temp_directory"))
                             .toFile()
                             .mkdirs();
         }
@@ -276,7 +278,11 @@ public final class ServerStart {
                 return died(log);
             }
             Postmaster.Running running = instance.postmaster.find();
-            String status = running == null ? "" : ServerStatus.of(running.file(), instance.data.version(), instance.sql);
+            String status =
+                    running == null
+                            ? ""
+                            : ServerStatus.of(
+                                    running.file(), instance.data.version(), instance.sql);
             if (status.equals("ready") || status.equals("standby")) {
                 memory.run.started(process);
                 changes.notifyListeners();

@@ -1,6 +1,5 @@
 package io.tamada.pg.task;
 
-import io.tamada.pg.server.ServerStatus;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PostgresState;
@@ -12,6 +11,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
@@ -19,11 +19,11 @@ import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Checkpoint;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.Sql;
@@ -148,7 +148,9 @@ public final class ServerStop {
         if (running == null) {
             return instance.postmaster.killOrphans() ? TaskResult.success() : NOT_STOPPED;
         }
-        boolean ready = ServerStatus.of(running.file(), instance.data.version(), instance.sql).equals("ready");
+        boolean ready =
+                ServerStatus.of(running.file(), instance.data.version(), instance.sql)
+                        .equals("ready");
         if (how.checkpoint() && how.mode() == Mode.FAST && ready) {
             progress.detail("checkpoint");
             checkpoint(instance, how.checkpointWithin());
@@ -188,7 +190,9 @@ public final class ServerStop {
             endAutovacuum(instance);
             long started = time.nanos();
             boolean done =
-                    Checkpoint.beforeShutdown(instance.logins.local(), instance.data.version(),
+                    Checkpoint.beforeShutdown(
+                            instance.logins.local(),
+                            instance.data.version(),
                             by == null ? null : by.remaining(),
                             () -> meter.hasStalledFor(ShutdownWatch.stallLimit(instance)));
             long took = time.nanos() - started;

@@ -3,9 +3,9 @@ package io.tamada.pg.task;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerProcesses;
@@ -94,7 +94,8 @@ final class ShutdownWatch {
         awaited.retainAll(new HashSet<>(before));
         awaited.removeIf(process -> logicalSlots.containsKey(process.pid()));
         if (archiverUntil != null || instance.data.hasRecoverySignal()) {
-            awaited.addAll(ServerProcesses.withDescendants(ServerProcesses.archiver(instance.postmaster)));
+            awaited.addAll(
+                    ServerProcesses.withDescendants(ServerProcesses.archiver(instance.postmaster)));
         }
         // With the commands that they run.
         awaited.addAll(ServerProcesses.startup(instance.postmaster));

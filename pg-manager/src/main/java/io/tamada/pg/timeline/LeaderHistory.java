@@ -13,7 +13,6 @@ import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;

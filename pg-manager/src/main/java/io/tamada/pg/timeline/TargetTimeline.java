@@ -7,10 +7,9 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -152,7 +151,8 @@ public final class TargetTimeline {
             return false;
         }
         Lsn end =
-                instance.closed.position("SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())");
+                instance.closed.position(
+                        "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())");
         boolean lacksWal = forks.stream().anyMatch(end::isBefore);
         nextStart.set(lacksWal ? own : 0);
         return lacksWal;

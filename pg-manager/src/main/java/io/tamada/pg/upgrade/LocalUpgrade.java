@@ -18,9 +18,9 @@ import io.tamada.pg.data.DataReplacement;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.ShellWords;
@@ -244,7 +244,8 @@ public final class LocalUpgrade {
         Installation.kill(work.data().work(), work.data().next());
         new Swap(work, instance).discardNew();
         Volume wal = work.wal();
-        try (Connection connection = Sql.open(instance.logins.local().withTimeout(Queries.TIMEOUT))) {
+        try (Connection connection =
+                Sql.open(instance.logins.local().withTimeout(Queries.TIMEOUT))) {
             work.installUser(
                     NewCluster.create(
                             instance,

@@ -1,10 +1,10 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.SessionOptions;
 import java.io.IOException;
@@ -56,9 +56,8 @@ final class PgUpgrade {
         // The new server gets the next port, because both numbers must differ.
         int port = address.firstPort();
         try (ToolLogin login =
-                instance.logins.forTool(address,
-                        instance.settings.superuser,
-                        instance.settings.database)) {
+                instance.logins.forTool(
+                        address, instance.settings.superuser, instance.settings.database)) {
             run(
                     command(
                                     login.directory(),

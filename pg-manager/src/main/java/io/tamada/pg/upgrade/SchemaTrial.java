@@ -1,7 +1,7 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.ToolLogin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +39,8 @@ final class SchemaTrial {
             throws IOException, InterruptedException {
         progress.accept("reading the schema");
         try (ToolLogin login =
-                instance.logins.forTool(instance.logins.localAddress(instance.logins.usesSocket()),
+                instance.logins.forTool(
+                        instance.logins.localAddress(instance.logins.usesSocket()),
                         instance.settings.superuser,
                         instance.settings.database)) {
             Installation.run(

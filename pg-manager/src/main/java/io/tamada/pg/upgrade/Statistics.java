@@ -1,7 +1,7 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.sql.SQLException;

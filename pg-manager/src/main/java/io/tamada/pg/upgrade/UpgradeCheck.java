@@ -6,14 +6,13 @@ import io.tamada.ha.upgrade.MemberCheck;
 import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.archive.Delivery;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.DetachedLauncher;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ReplicaMethod;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -433,7 +432,8 @@ final class UpgradeCheck {
     private void checkExtensions(Path sockets, String user) throws SQLException {
         try (Connection next =
                 Sql.open(
-                        instance.logins.target(
+                        instance.logins
+                                .target(
                                         new ServerAddress(sockets.toString(), "5432"),
                                         new Credentials(user, null, null, Map.of()),
                                         "postgres")

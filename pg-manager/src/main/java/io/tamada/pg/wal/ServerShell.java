@@ -1,10 +1,10 @@
 package io.tamada.pg.wal;
 
-import io.tamada.pg.server.ServerLog;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.DetachedLauncher;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.server.ServerLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -31,7 +31,9 @@ final class ServerShell {
                         (file.startsWith(root) ? root.relativize(file) : file).toString());
         boolean group = DurableFiles.permissionsIn(root).contains(PosixFilePermission.GROUP_READ);
         Path output =
-                logged && Files.isWritable(ServerLog.file(instance.settings, instance.data)) ? ServerLog.file(instance.settings, instance.data) : NOWHERE;
+                logged && Files.isWritable(ServerLog.file(instance.settings, instance.data))
+                        ? ServerLog.file(instance.settings, instance.data)
+                        : NOWHERE;
         String script =
                 "%sumask %s; trap '' PIPE; exec /bin/sh -c \"$1\" </dev/null >>\"$2\" 2>&1"
                         .formatted(unset(), group ? "027" : "077");

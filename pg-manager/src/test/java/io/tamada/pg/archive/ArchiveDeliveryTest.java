@@ -1,6 +1,5 @@
 package io.tamada.pg.archive;
 
-import io.tamada.pg.server.ServerLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterSettings;
@@ -17,9 +16,10 @@ import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.guard.Leases;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.server.OrderedSettings;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.wal.Spool;
 import io.tamada.pg.wal.WalQueue;
 import io.tamada.testkit.internal.ManualTime;

@@ -105,7 +105,11 @@ class RefusedCopyTest {
         replica.apply(new PostgresOrder.Follow(Upstream.none(), false));
         PostgresInstance site = source.site();
         Sql.Target target =
-                site.logins.target(site.logins.localAddress(false), site.settings.replication, "postgres")
+                site.logins
+                        .target(
+                                site.logins.localAddress(false),
+                                site.settings.replication,
+                                "postgres")
                         .replicating(Sql.Replication.PHYSICAL);
         try (Connection _ = Sql.open(target)) {
             try (Connection _ = Sql.open(target)) {

@@ -48,7 +48,8 @@ class FoundDataTest {
             Files.createFile(
                     Files.createDirectories(server.data().resolve("global")).resolve("pg_control"));
             Files.writeString(
-                    server.data().resolve("PG_VERSION"), server.site().programs.version().majorText());
+                    server.data().resolve("PG_VERSION"),
+                    server.site().programs.version().majorText());
 
             assertThat(server.run(new PostgresTask.Clone(Upstream.none(), false)).toString())
                     .contains("data has appeared");

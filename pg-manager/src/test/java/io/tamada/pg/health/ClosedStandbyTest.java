@@ -207,7 +207,8 @@ class ClosedStandbyTest extends ServerFixture {
 
         standby.awaitStreaming();
         assertThat(standby.manager.facts().refusesQueries()).isTrue();
-        OsProcess startup = Objects.requireNonNull(ServerProcesses.listedStartup(standby.site().postmaster));
+        OsProcess startup =
+                Objects.requireNonNull(ServerProcesses.listedStartup(standby.site().postmaster));
         assertThat(startup.openFileNames()).isNull();
         assertThat(OpenWal.ofRecovery(startup)).isNotNull();
     }

@@ -1,6 +1,5 @@
 package io.tamada.pg.health;
 
-import io.tamada.pg.server.ServerLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Problem;
@@ -10,8 +9,9 @@ import io.tamada.pg.PostgresManager;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
-import io.tamada.pg.os.Background;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.ManualTime;
@@ -136,7 +136,8 @@ class ServerReadBackTest extends ServerFixture {
         server.sql("SELECT pg_create_physical_replication_slot('two')");
         PostgresInstance instance = server.site();
         Sql.Target sender =
-                instance.logins.target(
+                instance.logins
+                        .target(
                                 instance.logins.localAddress(false),
                                 instance.settings.replication,
                                 "postgres")

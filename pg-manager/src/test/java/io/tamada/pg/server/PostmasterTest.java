@@ -1,16 +1,15 @@
 package io.tamada.pg.server;
 
-import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.MemberName;
-import java.util.Map;
-import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.settings.ServerSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,8 +100,7 @@ class PostmasterTest {
         Path wrapped = Files.copy(program, folder.resolve(".postgres-wrapped"));
         List<OsProcess> sessions =
                 List.of(start(server, data), start(other, data), start(wrapped, data));
-        Postmaster postmaster =
-                postmaster(data, other.getFileName().toString());
+        Postmaster postmaster = postmaster(data, other.getFileName().toString());
         assertThat(postmaster.killOrphans()).isTrue();
         assertThat(sessions).noneMatch(OsProcess::isAlive);
     }
@@ -130,7 +129,13 @@ class PostmasterTest {
                         "test",
                         MemberName.of("one"),
                         ConfigDocument.of(
-                                Map.of("data_dir", data.toString(), "listen", "127.0.0.1:5432", "bin_name", Map.of("postgres", program))),
+                                Map.of(
+                                        "data_dir",
+                                        data.toString(),
+                                        "listen",
+                                        "127.0.0.1:5432",
+                                        "bin_name",
+                                        Map.of("postgres", program))),
                         ConfigDocument.EMPTY);
         return new Postmaster(new DataDirectory(data), new Binaries(() -> settings));
     }

@@ -1,6 +1,5 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.instance.PostgresInstance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
@@ -20,6 +19,7 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.guard.Leases;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
 import java.io.IOException;
 import java.nio.file.Files;

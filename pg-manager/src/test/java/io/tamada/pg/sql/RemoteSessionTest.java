@@ -1,6 +1,5 @@
 package io.tamada.pg.sql;
 
-import io.tamada.pg.server.ServerLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,11 +10,11 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.format.WalSegment;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.source.LoginRehearsal;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.testkit.internal.Eventually;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.tamada.pg.task;
 
-import io.tamada.pg.server.ServerLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,13 +17,13 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.pg.guard.Leases;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.RuntimeFiles;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.Usage;
-import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -311,7 +310,8 @@ class BusyServerTest extends ServerFixture {
         try (Connection maintenance = connect(one)) {
             Sql.execute(maintenance, "BEGIN; LOCK pg_class");
             for (int i = 0; i < 4; i++) {
-                assertThatThrownBy(() -> Sql.open(site.logins.local().withTimeout(Duration.ofSeconds(1))))
+                assertThatThrownBy(() ->
+                                Sql.open(site.logins.local().withTimeout(Duration.ofSeconds(1))))
                         .isInstanceOfSatisfying(
                                 SQLException.class,
                                 e -> assertThat(Sql.isLoginTimeout(e)).isTrue());
@@ -445,7 +445,10 @@ class BusyServerTest extends ServerFixture {
 
         server.succeed(FAST);
 
-        assertThat(String.join("\n", lines(ServerLog.file(server.site().settings, server.site().data))))
+        assertThat(
+                        String.join(
+                                "\n",
+                                lines(ServerLog.file(server.site().settings, server.site().data))))
                 .containsSubsequence("terminating autovacuum", "received fast shutdown");
     }
 }

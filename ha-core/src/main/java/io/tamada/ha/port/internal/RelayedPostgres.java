@@ -20,6 +20,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +111,11 @@ public class RelayedPostgres implements PostgresControl {
     @Override
     public Subscription onChange(Runnable wakeUp) {
         return server.get().onChange(wakeUp);
+    }
+
+    @Override
+    public Subscription onAction(Consumer<ServerAction> journal) {
+        return server.get().onAction(journal);
     }
 
     @Override

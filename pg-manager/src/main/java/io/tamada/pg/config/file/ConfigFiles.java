@@ -1,6 +1,5 @@
 package io.tamada.pg.config.file;
 
-import java.util.function.Supplier;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.settings.Parameters;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -329,7 +329,8 @@ public final class ConfigFiles {
             Path file, String parameter, @Nullable List<String> lines, Parameters parameters)
             throws IOException {
         String elsewhere = parameters.values().get(parameter);
-        boolean ours = elsewhere == null || settings.get().configDir.resolve(elsewhere).equals(file);
+        boolean ours =
+                elsewhere == null || settings.get().configDir.resolve(elsewhere).equals(file);
         if (lines == null || lines.isEmpty() || !ours) {
             return false;
         }
@@ -340,7 +341,9 @@ public final class ConfigFiles {
     /// directory is the user's, and only `bootstrap.pg_hba` replaces it.
     public void writeInitialRules(List<String> hba, List<String> ident) throws IOException {
         Path inData = data.file("pg_hba.conf");
-        if (!hba().equals(inData) && Files.exists(hba()) && settings.get().bootstrap.hba().isEmpty()) {
+        if (!hba().equals(inData)
+                && Files.exists(hba())
+                && settings.get().bootstrap.hba().isEmpty()) {
             return;
         }
         Files.createDirectories(settings.get().configDir);

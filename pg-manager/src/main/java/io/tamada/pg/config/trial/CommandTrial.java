@@ -1,8 +1,8 @@
 package io.tamada.pg.config.trial;
 
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package io.tamada.pg.config.trial;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -92,7 +92,11 @@ final class LoginTrial {
         values.keySet().removeIf(name -> !name.contains("."));
         for (String name : List.of("shared_preload_libraries", "dynamic_library_path")) {
             String value = config.parameters().get(name);
-            values.put(name, value != null ? value : instance.programs.configured(instance.files.conf(), name));
+            values.put(
+                    name,
+                    value != null
+                            ? value
+                            : instance.programs.configured(instance.files.conf(), name));
         }
         values.values().removeIf(String::isEmpty);
         values.putAll(

@@ -1,7 +1,7 @@
 package io.tamada.pg.config.trial;
 
-import io.tamada.pg.os.Command;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.os.Command;
 import io.tamada.pg.settings.Binaries;
 import java.util.Locale;
 import java.util.Set;

@@ -389,8 +389,10 @@ class ConfigFilesTest {
         Files.setPosixFilePermissions(source.resolve(name), DurableFiles.OWNER_ONLY);
         DataDirectory data = new DataDirectory(folder);
 
-        new ConfigFiles(() -> settings(Map.of("config_dir", source.toString())), data).saveBackups();
-        new ConfigFiles(() -> settings(Map.of("config_dir", etc.toString())), data).restoreBackups();
+        new ConfigFiles(() -> settings(Map.of("config_dir", source.toString())), data)
+                .saveBackups();
+        new ConfigFiles(() -> settings(Map.of("config_dir", etc.toString())), data)
+                .restoreBackups();
 
         assertThat(Files.readAllLines(etc.resolve(name)))
                 .startsWith("data_directory = '" + folder + "'")

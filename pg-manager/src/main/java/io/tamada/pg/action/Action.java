@@ -1,0 +1,61 @@
+package io.tamada.pg.action;
+
+import java.util.Locale;
+
+/// Everything that the agent drops, kills or deletes. Fencing alone is not here, because it must
+/// not wait for anything. The architecture page shows this list.
+public enum Action {
+    // Processes that have lost their parent.
+    KILL_ORPHANED_PROGRAMS(
+            InPause.ALLOWED,
+            "kill programs that write to the data",
+            "the data is about to be replaced, and they have outlived an earlier agent"),
+
+    // The data directory.
+
+    // The archive.
+
+    // Replication.
+
+    // Stops and promotions.
+
+    // The configuration.
+    ;
+
+    /// What a pause of the cluster means for an action.
+    public enum InPause {
+        /// The agent does it by itself, so a pause forbids it.
+        WITHHELD,
+        /// It is a step of a task, and the policy has decided whether that may run in a pause.
+        ALLOWED
+    }
+
+    private final InPause inPause;
+    private final String text;
+    private final String occasion;
+
+    Action(InPause inPause, String text, String occasion) {
+        this.inPause = inPause;
+        this.text = text;
+        this.occasion = occasion;
+    }
+
+    /// Returns the ID in the journal.
+    public String id() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public InPause inPause() {
+        return inPause;
+    }
+
+    /// Returns what it does, in the imperative.
+    public String text() {
+        return text;
+    }
+
+    /// Returns when it is done, for the manual.
+    public String occasion() {
+        return occasion;
+    }
+}

@@ -1,0 +1,65 @@
+package io.tamada.pg.action;
+
+import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.port.internal.ServerAction;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// Performs every [Action]. It checks the pause, and reports what it has done to the journal.
+/// Thread-safe: an effect runs on the thread of its caller.
+public final class Actions {
+
+    private static final int NAMED_MAX = 20;
+
+    private final BooleanSupplier paused;
+    private final List<Consumer<ServerAction>> journals = new CopyOnWriteArrayList<>();
+
+    public Actions(BooleanSupplier paused) {
+        this.paused = paused;
+    }
+
+    public Subscription reportTo(Consumer<ServerAction> journal) {
+        journals.add(journal);
+        return () -> journals.remove(journal);
+    }
+
+    /// Runs an effect, unless a pause forbids it.
+    ///
+    /// @param why the facts that have led to it
+    /// @return what it has affected; empty if there was nothing to do, or it was withheld
+    public <E extends Exception> List<String> perform(Action action, String why, Effect<E> effect)
+            throws E {
+        if (action.inPause() == Action.InPause.WITHHELD && paused.getAsBoolean()) {
+            return List.of();
+        }
+        List<String> affected;
+        try {
+            affected = effect.run();
+        } catch (Exception e) {
+            report(new ServerAction(action.id(), action.text(), why, Errors.text(e)));
+            throw e;
+        }
+        if (!affected.isEmpty()) {
+            report(
+                    new ServerAction(
+                            action.id(), action.text() + ": " + named(affected), why, null));
+        }
+        return affected;
+    }
+
+    private static String named(List<String> all) {
+        return all.size() <= NAMED_MAX
+                ? String.join(", ", all)
+                : "%s and %d more"
+                        .formatted(
+                                String.join(", ", all.subList(0, NAMED_MAX)),
+                                all.size() - NAMED_MAX);
+    }
+
+    private void report(ServerAction done) {
+        journals.forEach(journal -> journal.accept(done));
+    }
+}

@@ -1,0 +1,63 @@
+package io.tamada.pg.action;
+
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.Signal;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The means by which slots are dropped, and sessions and processes are ended.
+public final class Effects {
+
+    /// A session with the local server.
+    @FunctionalInterface
+    public interface Session {
+        /// Returns the first value of a query's result.
+        @Nullable String one(String query) throws SQLException;
+    }
+
+    private Effects() {}
+
+    /// @param condition selects rows of `pg_replication_slots`
+    public static Effect<SQLException> dropSlots(Session session, String condition) {
+        return each(
+                session,
+                "pg_drop_replication_slot(it) IS NOT NULL",
+                "SELECT slot_name FROM pg_replication_slots WHERE " + condition);
+    }
+
+    /// @param pids a query for the PIDs of sessions or WAL senders
+    public static Effect<SQLException> terminate(Session session, String pids) {
+        return each(session, "pg_terminate_backend(it)", pids);
+    }
+
+    /// @param pids a query for the PIDs of sessions
+    public static Effect<SQLException> cancel(Session session, String pids) {
+        return each(session, "pg_cancel_backend(it)", pids);
+    }
+
+    /// As a condition of the query itself, the planner could run the call before the others.
+    private static Effect<SQLException> each(Session session, String call, String query) {
+        return () -> {
+            String affected =
+                    session.one(
+                            "SELECT string_agg(it::text, ',') FILTER (WHERE %s) FROM (%s) AS chosen (it)"
+                                    .formatted(call, query));
+            return affected == null ? List.of() : List.of(affected.split(",", -1));
+        };
+    }
+
+    public static Effect<RuntimeException> signal(Signal signal, Collection<OsProcess> processes) {
+        return () -> {
+            List<String> affected = new ArrayList<>();
+            for (OsProcess process : processes) {
+                if (process.signal(signal)) {
+                    affected.add(Long.toString(process.pid()));
+                }
+            }
+            return affected;
+        };
+    }
+}
