@@ -13,12 +13,13 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
-import com.tngtech.archunit.core.domain.JavaFieldAccess;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.internal.LeaseKeeper;
+import io.tamada.ha.policy.Memory;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -348,21 +349,18 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
-    /// Rules call the transitions of a state; none assigns it.
+    /// Rules call the transitions of a state; none builds one.
     @Test
-    void eachPartOfThePolicysMemoryIsAssignedOnlyByItsOwnType() {
-        JavaClass draft = core().get(CORE + ".policy.Memory$Draft");
-        assertThat(draft.getFields())
+    void eachPartOfThePolicysMemoryIsBuiltOnlyByItsOwnType() {
+        assertThat(core().get(Memory.class).getFields().stream().map(JavaField::getRawType))
                 .isNotEmpty()
-                .allSatisfy(field ->
-                        assertThat(
-                                        field.getAccessesToSelf().stream()
-                                                .filter(access ->
-                                                        access.getAccessType()
-                                                                == JavaFieldAccess.AccessType.SET)
-                                                .map(JavaFieldAccess::getOriginOwner))
-                                .as("classes that assign %s", field.getName())
-                                .containsOnly(draft, field.getRawType()));
+                .allSatisfy(state ->
+                        assertThat(state.getConstructorCallsToSelf())
+                                .filteredOn(call ->
+                                        !call.getOriginOwner().equals(state)
+                                                && !call.getOriginOwner()
+                                                        .isEquivalentTo(Memory.Draft.class))
+                                .isEmpty());
     }
 
     /// The policy is a pure function: whatever it knows, it was given.

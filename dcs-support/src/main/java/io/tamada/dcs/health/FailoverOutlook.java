@@ -15,6 +15,7 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.policy.election.Ballot;
+import io.tamada.ha.policy.election.Race;
 import io.tamada.ha.policy.election.Timelines;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -132,12 +133,10 @@ public record FailoverOutlook(
             HealthFacts facts, Eligibility rules, Function<MemberName, PeerAnswer> answers) {
         MemberName leader = facts.view().leaderName();
         Ballot first =
-                Ballot.election(
-                        rules, survivors(facts), answers, new Ballot.Race(false, leader, null));
+                Ballot.election(rules, survivors(facts), answers, new Race(false, leader, null));
         return first.result() instanceof Ballot.Winners
                 ? first
-                : Ballot.election(
-                        rules, survivors(facts), answers, new Ballot.Race(true, leader, null));
+                : Ballot.election(rules, survivors(facts), answers, new Race(true, leader, null));
     }
 
     /// A standby that receives no WAL while the leader serves will soon be too far behind.

@@ -9,6 +9,7 @@ import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.policy.election.Ballot;
+import io.tamada.ha.policy.election.Race;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ class ElectionWorldsTest {
                             name ->
                                     reports.getOrDefault(name, MemberReport.unreachable("lost"))
                                             .answer(),
-                            new Ballot.Race(true, ElectionWorld.LEADER, null));
+                            new Race(true, ElectionWorld.LEADER, null));
             assertThat(ballot.result()).as("%s", world).isInstanceOf(Ballot.Blocked.class);
             assertThat(hasSoundSurvivor(world)).as("%s", world).isFalse();
         }

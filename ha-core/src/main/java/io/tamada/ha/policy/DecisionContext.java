@@ -5,25 +5,15 @@ import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.Precondition;
-import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
-import io.tamada.ha.model.PeerAnswer;
-import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SyncState;
-import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.agent.Pause;
-import io.tamada.ha.policy.election.LeaderProbe;
-import io.tamada.ha.policy.election.Obstacles;
-import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.lease.WriteAuthority;
-import io.tamada.ha.policy.recovery.RewindState;
-import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
@@ -43,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// rejected alternatives.
 ///
 /// It is mutable, but never escapes [HaPolicy#decide], which remains a pure function.
-public final class DecisionContext {
+public final class DecisionContext implements Knowledge {
 
     public final Observation seen;
     public final Memory.Draft memory;
@@ -52,22 +42,19 @@ public final class DecisionContext {
     private final Map<String, String> facts = new HashMap<>();
     private String says = "";
 
-    DecisionContext(Observation seen) {
+    public DecisionContext(Observation seen) {
         this.seen = seen;
         this.memory = new Memory.Draft(seen.memory());
     }
 
-    public MemberName me() {
-        return seen.me().name();
+    @Override
+    public Observation seen() {
+        return seen;
     }
 
-    /// Returns the effective tags.
-    public Tags tags() {
-        return memory.standby.stream().inForce(seen.me().tags());
-    }
-
-    public boolean paused() {
-        return seen.settings().paused();
+    @Override
+    public Memory memory() {
+        return memory.build();
     }
 
     /// Whether the rule may fire, which only a [Pause] prevents.
@@ -75,54 +62,9 @@ public final class DecisionContext {
         return Pause.permits(this, rule);
     }
 
-    /// Returns the unfiltered DCS state, including keys that an election may ignore.
-    public ClusterView storedView() {
-        return ((StoreAnswer.Seen) seen.store()).view();
-    }
-
-    public boolean anotherLeads(ClusterView view) {
-        return !view.isLeaderless() && !me().equals(view.leaderName());
-    }
-
-    public boolean standbyCluster() {
-        return seen.settings().isStandbyCluster();
-    }
-
-    public Duration ttl() {
-        return seen.settings().timings().ttl();
-    }
-
-    public Duration retryTimeout() {
-        return seen.settings().timings().retryTimeout();
-    }
-
-    public Duration loopWait() {
-        return seen.settings().timings().loopWait();
-    }
-
     /// Whether a scheduled action that is this late was missed.
     public boolean isTooLate(Duration late) {
         return late.compareTo(loopWait().multipliedBy(3).dividedBy(2)) > 0;
-    }
-
-    /// Whether at least `ago` has elapsed since the given clock reading.
-    public boolean hasElapsed(long sinceNanos, Duration ago) {
-        return seen.now() - sinceNanos >= ago.toNanos();
-    }
-
-    /// The same for a condition that may not hold at all.
-    public boolean hasLasted(@Nullable Long sinceNanos, Duration atLeast) {
-        return sinceNanos != null && hasElapsed(sinceNanos, atLeast);
-    }
-
-    /// Whether the cluster has had no leader for this long.
-    public boolean raceLasts(Duration atLeast) {
-        return hasLasted(memory.election.sinceNanos(), atLeast);
-    }
-
-    /// Returns since when a condition has held, given the last result; null if it does not hold.
-    public @Nullable Long since(@Nullable Long before, boolean holds) {
-        return holds ? Objects.requireNonNullElse(before, seen.now()) : null;
     }
 
     /// Records why an alternative was rejected.
@@ -212,14 +154,10 @@ public final class DecisionContext {
         return said(new Decision.Coordinate(rule, step), details);
     }
 
+    /// Releases the lease, and with it the grace that would outlast its key.
     public Decision release(Rule rule, @Nullable Lsn lastPosition, Object... details) {
-        LeaseState.releases(this);
+        memory.lease = memory.lease.releases();
         return coordinate(rule, new CoordinationStep.Release(lastPosition), details);
-    }
-
-    public Decision fence(Rule rule, Object... details) {
-        RewindState.suspect(this);
-        return said(new Decision.Fence(rule), details);
     }
 
     public Decision acquire(Rule rule, LeaseRequest.Mode mode, Object... details) {
@@ -236,20 +174,9 @@ public final class DecisionContext {
         return new Step(decision, memory.build(), text, because, warnings, facts);
     }
 
-    /// Whether the rule has not fired in this HA cycle.
-    public boolean notYet(Rule rule) {
-        return !seen.evidence().has(rule);
-    }
-
     /// Whether the lease is held, and this rule has not tried to release it in this HA cycle.
     public boolean mayRelease(Rule rule) {
         return seen.lease() != null && notYet(rule);
-    }
-
-    /// Whether the rule fired in this HA cycle and the DCS applied its write.
-    public boolean applied(Rule rule) {
-        return seen.evidence().outcomes().get(rule)
-                instanceof Outcome.OfWrite(WriteResult.Applied _);
     }
 
     /// Whether the rule fired in this HA cycle and the DCS granted the lease.
@@ -263,17 +190,6 @@ public final class DecisionContext {
         return outcome(rule) instanceof Outcome.OfOrder(OrderResult.Failed f) ? f.problem() : null;
     }
 
-    public @Nullable Outcome outcome(Rule rule) {
-        return seen.evidence().outcomes().get(rule);
-    }
-
-    public @Nullable PeerAnswer answerOf(MemberName peer) {
-        PeerAnswer answer = seen.evidence().peers().get(peer);
-        return answer == null && LeaderProbe.foundUnreachable(this, peer)
-                ? new PeerAnswer.Silent("no response just before its lease expired")
-                : answer;
-    }
-
     /// Returns a request to the peers that have not been queried in this HA cycle; null if there
     /// are none.
     public @Nullable Decision askMissing(Rule rule, Collection<Peer> peers) {
@@ -282,11 +198,6 @@ public final class DecisionContext {
         return missing.isEmpty() || seen.evidence().has(rule)
                 ? null
                 : said(new Decision.AskPeers(rule, missing), Decision.namesOf(missing));
-    }
-
-    /// Returns what this member would report as its obstacles to a promotion.
-    public Set<PromotionObstacle> obstacles() {
-        return Obstacles.of(seen, memory.build());
     }
 
     public WriteAuthority authority() {
@@ -315,30 +226,10 @@ public final class DecisionContext {
         return shutdown == null ? null : shutdown.publish();
     }
 
-    /// Returns the start timeout: that of a restart request, or the configured one. A
-    /// `primary_start_timeout` of 0 applies only to crashes, because every start takes time.
-    public Duration startTimeout() {
-        Duration requested = memory.start.timeout();
-        Duration configured = seen.settings().primaryStartTimeout();
-        if (requested != null) {
-            return requested;
-        }
-        return configured.isZero() ? Duration.ofMinutes(5) : configured;
-    }
-
     /// Returns how long a start or another long operation has made no progress. If progress is not
     /// measured, this is the total elapsed time.
     public Duration stalled(Duration elapsed) {
         ServerHealth.Progress progress = seen.health().progress();
         return progress == null ? elapsed : progress.stalled();
-    }
-
-    public static Duration shorter(Duration a, Duration b) {
-        return a.compareTo(b) <= 0 ? a : b;
-    }
-
-    /// Returns the upstream that the local standby should use.
-    public Upstream upstream(ClusterView view, @Nullable MemberName leader) {
-        return Upstreams.wanted(this, view, leader);
     }
 }

@@ -7,19 +7,17 @@ import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.agent.CommonRules;
 import io.tamada.ha.policy.agent.LeavingRules;
-import io.tamada.ha.policy.agent.Pause;
 import io.tamada.ha.policy.agent.RequestRules;
 import io.tamada.ha.policy.agent.RoutineWork;
 import io.tamada.ha.policy.agent.TaskRules;
 import io.tamada.ha.policy.agent.Waits;
 import io.tamada.ha.policy.bootstrap.BootstrapRules;
-import io.tamada.ha.policy.bootstrap.DuplicateName;
+import io.tamada.ha.policy.bootstrap.DuplicateNameRules;
 import io.tamada.ha.policy.bootstrap.IdentityRules;
 import io.tamada.ha.policy.bootstrap.InterruptedWorkRules;
 import io.tamada.ha.policy.election.ElectionRules;
 import io.tamada.ha.policy.leader.LeaderRules;
 import io.tamada.ha.policy.lease.LeaseRules;
-import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.lease.LeaseVerification;
 import io.tamada.ha.policy.lease.OutageRules;
 import io.tamada.ha.policy.recovery.ConnectionRules;
@@ -51,19 +49,19 @@ public final class HaPolicy {
             return d.step(upgrade instanceof Decision.Hold hold ? shortened(d, hold) : upgrade);
         }
         Situation situation = Situation.of(seen);
-        Decision decision = Pause.enforced(d, decide(d, situation));
+        Decision decision = unlessPaused(d, decide(d, situation));
         if (!(decision instanceof Decision.Hold hold)) {
             return d.step(decision);
         }
         Decision routine = RoutineWork.during(d, situation, hold);
         if (routine != null) {
-            return d.step(Pause.enforced(d, routine));
+            return d.step(unlessPaused(d, routine));
         }
         Decision beside = UpgradeRules.beside(d, hold);
         if (!(beside instanceof Decision.Hold sooner)) {
             return d.step(beside);
         }
-        Waits.holds(d, hold.rule());
+        d.memory.waits = d.memory.waits.waits(seen, Waits.isWait(d, hold.rule()));
         Problem lacking = Problems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
         if (lacking != null) {
             d.warn("ALARM: " + lacking.message());
@@ -72,7 +70,7 @@ public final class HaPolicy {
     }
 
     private static Decision decide(DecisionContext d, Situation situation) {
-        Decision duplicate = DuplicateName.decide(d);
+        Decision duplicate = DuplicateNameRules.decide(d);
         if (duplicate != null) {
             return duplicate;
         }
@@ -107,7 +105,7 @@ public final class HaPolicy {
                             new IdentityRules(d, view)::decide,
                             new LeaseVerification(d, view)::decide,
                             () -> ConnectionRules.decide(d, view),
-                            () -> Waits.completeShutdown(d),
+                            () -> CommonRules.completeShutdown(d),
                             new LeaderRules(d, view, lease)::decide,
                             new RequestRules(d, view)::decide,
                             new LeaderRules(d, view, lease)::routine);
@@ -118,7 +116,7 @@ public final class HaPolicy {
                             new FollowerRules(d, view, leader)::fence,
                             new RequestRules(d, view)::decide,
                             () -> ConnectionRules.decide(d, view),
-                            () -> Waits.completeShutdown(d),
+                            () -> CommonRules.completeShutdown(d),
                             new FollowerRules(d, view, leader)::follow,
                             new FollowerRules(d, view, leader)::routine);
             case Situation.Leaderless(var view) ->
@@ -127,7 +125,10 @@ public final class HaPolicy {
                             new IdentityRules(d, view)::decide,
                             new RequestRules(d, view)::decide,
                             () -> ConnectionRules.decide(d, view),
-                            () -> postgres.mayAcceptWrites() ? null : Waits.completeShutdown(d),
+                            () ->
+                                    postgres.mayAcceptWrites()
+                                            ? null
+                                            : CommonRules.completeShutdown(d),
                             new ElectionRules(d, view)::decide);
         };
     }
@@ -137,18 +138,16 @@ public final class HaPolicy {
     private static Decision.Hold shortened(DecisionContext d, Decision.Hold hold) {
         Duration atMost = hold.atMost();
         Duration left = d.entitledFor();
-        if (!d.authority().isNone() && LeaseState.isWritable(d)) {
-            atMost =
-                    DecisionContext.shorter(
-                            atMost, left.minus(LeaseMargins.stop(d.effectiveTtl())));
+        if (!d.authority().isNone() && d.seen.isWritable()) {
+            atMost = Durations.shorter(atMost, left.minus(LeaseMargins.stop(d.effectiveTtl())));
             // A loop_wait that suits the ttl may leave no time to ask for failsafe consent.
             if (d.seen.watchdogMargin().isPositive()) {
-                atMost = DecisionContext.shorter(atMost, d.effectiveTtl().dividedBy(3));
+                atMost = Durations.shorter(atMost, d.effectiveTtl().dividedBy(3));
             }
         }
         Instant planned = planned(d);
         if (planned != null && planned.isAfter(d.seen.wall())) {
-            atMost = DecisionContext.shorter(atMost, Duration.between(d.seen.wall(), planned));
+            atMost = Durations.shorter(atMost, Duration.between(d.seen.wall(), planned));
         }
         return atMost.equals(hold.atMost())
                 ? hold
@@ -175,4 +174,14 @@ public final class HaPolicy {
     }
 
     private static final Duration SHORTEST = Duration.ofMillis(50);
+
+    private static Decision unlessPaused(DecisionContext d, Decision decision) {
+        boolean acts =
+                decision instanceof Decision.Begin
+                        || decision instanceof Decision.Fence
+                        || decision instanceof Decision.Cancel;
+        return !acts || d.permits(decision.rule())
+                ? decision
+                : d.hold(Rule.WAIT_FOR_RESUME, decision.rule().label());
+    }
 }

@@ -62,8 +62,8 @@ public final class LeaseMargins {
 
     /// Limits the timeout of a call to a third of the ttl and to `retry_timeout`.
     public static Duration callTimeout(HaTimings timings, Duration atMost) {
-        return DecisionContext.shorter(
-                DecisionContext.shorter(atMost, Duration.ofNanos(timings.ttl().toNanos() / 3)),
+        return Durations.shorter(
+                Durations.shorter(atMost, Duration.ofNanos(timings.ttl().toNanos() / 3)),
                 timings.retryTimeout());
     }
 }

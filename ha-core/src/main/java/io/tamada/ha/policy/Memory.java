@@ -5,7 +5,6 @@ import io.tamada.ha.policy.agent.RequestState;
 import io.tamada.ha.policy.agent.WaitState;
 import io.tamada.ha.policy.bootstrap.BootstrapState;
 import io.tamada.ha.policy.election.ClusterState;
-import io.tamada.ha.policy.election.DcsMemory;
 import io.tamada.ha.policy.election.ElectionState;
 import io.tamada.ha.policy.leader.LeaderState;
 import io.tamada.ha.policy.leader.SteppingDown;
@@ -18,8 +17,8 @@ import io.tamada.ha.policy.sync.ReplicationState;
 import io.tamada.ha.policy.upgrade.UpgradeState;
 import org.jspecify.annotations.Nullable;
 
-/// The state that the policy carries between HA cycles, one record per concern. Only the file of
-/// each record assigns it, through transitions that the rules call.
+/// The state that the policy carries between HA cycles, one record per concern. A record's
+/// transitions return its next value, which the rules assign to the [Draft].
 ///
 /// @param steppingDown null unless this member is giving up the lease or has just done so
 public record Memory(
@@ -60,7 +59,7 @@ public record Memory(
     /// Returns a copy that causes the PostgreSQL configuration to be rewritten.
     public Memory withoutConfiguration() {
         Draft draft = new Draft(this);
-        AgentState.configured(draft, null);
+        draft.agent = agent.withConfigured(null);
         return draft.build();
     }
 
@@ -103,10 +102,10 @@ public record Memory(
         /// Forgets the local data and the cluster's WAL, which a major upgrade replaces. What is
         /// known about leases and failsafe consent stays.
         public void forgetData() {
-            AgentState.configured(this, null);
+            agent = agent.withConfigured(null);
             waits = WaitState.NONE;
             requests = RequestState.NONE;
-            cluster = new ClusterState(null, DcsMemory.NONE, cluster.heartbeat(), null, null);
+            cluster = cluster.forgetData();
             start = StartState.NONE;
             rewind = EMPTY.rewind;
             standby = StandbyState.NONE;

@@ -5,22 +5,13 @@ import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.DataFacts;
-import io.tamada.ha.model.HostFault;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.model.MissingWal;
-import io.tamada.ha.model.ServerHealth;
-import io.tamada.ha.model.StorageFault;
-import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.port.PostgresFacts;
-import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.upgrade.UpgradeView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The complete input of a decision.
@@ -68,7 +59,8 @@ public record Observation(
         Evidence evidence,
         Memory memory,
         long now,
-        Instant wall) {
+        Instant wall)
+        implements Observed {
 
     public Observation {
         requests = List.copyOf(requests);
@@ -99,68 +91,5 @@ public record Observation(
                 memory,
                 now,
                 wall);
-    }
-
-    public @Nullable StorageFault storage() {
-        return facts.storageFault();
-    }
-
-    public @Nullable MissingWal missingWal() {
-        return facts.missingWal();
-    }
-
-    public DataFacts data() {
-        return facts.data();
-    }
-
-    public ServerHealth health() {
-        return facts.health();
-    }
-
-    public @Nullable TimelineOrigin origin() {
-        return facts.origin();
-    }
-
-    public boolean commitsWait() {
-        return facts.commitsWait();
-    }
-
-    public boolean asynchronousDefaults() {
-        return facts.asynchronousDefaults();
-    }
-
-    public boolean recoveryConflict() {
-        return facts.recoveryConflict();
-    }
-
-    public @Nullable HostFault hostFault() {
-        return facts.hostFault();
-    }
-
-    /// Returns the state of the DCS; null if it is unreachable.
-    public @Nullable ClusterView view() {
-        return store instanceof StoreAnswer.Seen(ClusterView view) ? view : null;
-    }
-
-    /// Returns the state of the DCS; no keys if it is unreachable.
-    public ClusterView viewOrEmpty() {
-        return Objects.requireNonNullElse(view(), ClusterView.EMPTY);
-    }
-
-    /// Returns the failsafe consent that this member has given, unless it has expired.
-    public @Nullable FailsafePromise bindingPromise() {
-        return ping != null && ping.untilNanos() - now > 0 ? ping : null;
-    }
-
-    public boolean runs(Class<? extends PostgresTask> kind) {
-        return task instanceof TaskView.Running running && kind.isInstance(running.task());
-    }
-
-    /// Returns why a task of this kind has just failed; null if none has.
-    public @Nullable String failureOf(Class<? extends PostgresTask> kind) {
-        return task instanceof TaskView.Ended(var ended, TaskResult.Failed failed)
-                        && kind.isInstance(ended)
-                ? failed.problem()
-                : null;
     }
 }

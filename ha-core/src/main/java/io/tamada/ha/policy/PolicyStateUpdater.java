@@ -1,19 +1,11 @@
 package io.tamada.ha.policy;
 
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.policy.agent.AgentState;
-import io.tamada.ha.policy.agent.RequestState;
-import io.tamada.ha.policy.agent.WaitState;
-import io.tamada.ha.policy.bootstrap.BootstrapState;
-import io.tamada.ha.policy.election.ClusterState;
-import io.tamada.ha.policy.election.ElectionState;
-import io.tamada.ha.policy.leader.LeaderState;
-import io.tamada.ha.policy.lease.FailsafeListState;
-import io.tamada.ha.policy.lease.LeaseState;
-import io.tamada.ha.policy.recovery.RewindState;
-import io.tamada.ha.policy.recovery.StartState;
-import io.tamada.ha.policy.standby.StandbyState;
-import io.tamada.ha.policy.sync.ReplicationState;
+import io.tamada.ha.policy.bootstrap.DuplicateName;
+import io.tamada.ha.policy.standby.CopiedData;
+import io.tamada.ha.policy.standby.ReadFitness;
+import io.tamada.ha.policy.sync.ApplicationNameConflicts;
+import io.tamada.ha.policy.sync.AwaitedStandby;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 
@@ -23,38 +15,47 @@ final class PolicyStateUpdater {
     private PolicyStateUpdater() {}
 
     static void update(DecisionContext d) {
-        if (d.seen.evidence().equals(Evidence.NONE)) {
+        Observation seen = d.seen;
+        Memory.Draft m = d.memory;
+        if (seen.evidence().equals(Evidence.NONE)) {
             // Before the agent's state, from which it learns that a pause has ended.
-            RewindState.beginCycle(d);
-            AgentState.beginCycle(d);
-            StartState.beginCycle(d);
-            StandbyState.beginCycle(d);
-            ElectionState.beginCycle(d);
-            LeaseState.beginCycle(d);
+            m.rewind = m.rewind.beginCycle(seen, m.agent.wasPaused());
+            m.agent = m.agent.beginCycle(seen);
+            m.start = m.start.beginCycle(seen);
+            m.standby =
+                    m.standby.beginCycle(
+                            seen, CopiedData.target(seen), ReadFitness.next(seen, m.standby));
+            m.election = m.election.beginCycle(seen);
+            m.lease = m.lease.beginCycle(seen);
         }
         // In every round, so that this member's own writes are included.
-        if (d.seen.store() instanceof StoreAnswer.Seen(ClusterView view)) {
-            if (!view.isLeaderless() && d.memory.cluster.lastHealthy() == null) {
-                RequestState.restore(d, view);
+        if (seen.store() instanceof StoreAnswer.Seen(ClusterView view)) {
+            if (!view.isLeaderless() && m.cluster.lastHealthy() == null) {
+                m.requests = m.requests.restore(seen, view);
             }
-            RequestState.update(d, view);
-            RewindState.update(d, view);
-            ClusterState.update(d, view);
-            BootstrapState.update(d, view);
-            LeaseState.update(d, view);
-            FailsafeListState.update(d);
-            ReplicationState.update(d, view);
+            m.requests = m.requests.update(seen, view);
+            m.rewind = m.rewind.update(view, m.cluster.lastHealthy());
+            m.cluster = m.cluster.update(seen, view);
+            m.bootstrap = m.bootstrap.update(seen, view);
+            m.lease = m.lease.update(seen, view, m.steppingDown == null);
+            m.failsafeList = m.failsafeList.update(seen);
+            m.replication =
+                    m.replication.update(
+                            seen,
+                            ApplicationNameConflicts.remembered(
+                                    seen, view, m.replication.senders()));
         }
-        AgentState.update(d);
-        WaitState.update(d);
-        LeaderState.update(d);
-        if (d.seen.task() instanceof TaskView.Ended(PostgresTask task, TaskResult result)) {
-            BootstrapState.taskEnded(d, task, result);
-            StartState.taskEnded(d, task, result);
-            RewindState.taskEnded(d, task, result);
-            StandbyState.taskEnded(d, task, result);
-            ElectionState.taskEnded(d, task, result);
-            RequestState.taskEnded(d, task, result);
+        m.agent = m.agent.update(seen);
+        m.waits = m.waits.update(seen, DuplicateName.isTaken(seen), AwaitedStandby.isAwaited(d));
+        m.leader = m.leader.update(seen);
+        if (seen.task() instanceof TaskView.Ended(PostgresTask task, TaskResult result)) {
+            m.bootstrap = m.bootstrap.taskEnded(task, result);
+            m.start = m.start.taskEnded(seen, task, result);
+            m.rewind = m.rewind.taskEnded(seen, task, result);
+            m.standby = m.standby.taskEnded(seen, task, result);
+            m.election = m.election.taskEnded(seen, task, result);
+            m.requests = m.requests.taskEnded(seen, task, result);
         }
+        m.upgrade = m.upgrade.update(seen);
     }
 }

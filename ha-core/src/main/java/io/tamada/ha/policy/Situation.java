@@ -2,10 +2,11 @@ package io.tamada.ha.policy;
 
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.policy.bootstrap.InterruptedWorkRules;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.policy.lease.FailsafeView;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public sealed interface Situation {
         if (seen.memory().bootstrap().isRunning()) {
             return new Bootstrapping(view);
         }
-        if (InterruptedWorkRules.isUnfinishedBootstrap(seen, view)
+        if (isUnfinishedBootstrap(seen, view)
                 && !(seen.settings().paused() && seen.postgres().isUp())) {
             return new NoData(view, null);
         }
@@ -94,5 +95,13 @@ public sealed interface Situation {
             return new Following(FailsafeView.withRequest(view, ping), ping.name());
         }
         return new Leaderless(view);
+    }
+
+    /// Whether the data is from a bootstrap that has to be resumed. Once the DCS has this system
+    /// identifier, the cluster exists and the data is that of an ordinary member.
+    static boolean isUnfinishedBootstrap(Observation seen, ClusterView view) {
+        SystemId cluster = view.systemId();
+        return seen.data().interrupted() == DataFacts.Interrupted.BOOTSTRAP
+                && (cluster == null || !cluster.equals(seen.postgres().systemId()));
     }
 }

@@ -15,4 +15,9 @@ public sealed interface TaskView {
     record Ended(PostgresTask task, TaskResult result) implements TaskView {}
 
     TaskView IDLE = new Idle();
+
+    /// Whether the server accepts writes once this task has succeeded.
+    static boolean makesWritable(PostgresTask task) {
+        return task instanceof PostgresTask.StartPrimary || task instanceof PostgresTask.Promote;
+    }
 }

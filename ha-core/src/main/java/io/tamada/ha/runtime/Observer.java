@@ -324,8 +324,6 @@ final class Observer {
                     case TaskView.Running(PostgresTask running, _, _) -> running;
                     case TaskView.Ended(PostgresTask ended, _) -> ended;
                 };
-        return task instanceof PostgresTask.StartPrimary
-                || task instanceof PostgresTask.Promote
-                || postgres.mayAcceptWrites();
+        return (task != null && TaskView.makesWritable(task)) || postgres.mayAcceptWrites();
     }
 }

@@ -26,12 +26,12 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.bootstrap.BootstrapState;
 import io.tamada.ha.policy.bootstrap.DuplicateName;
-import io.tamada.ha.policy.bootstrap.RestoreFirst;
 import io.tamada.ha.policy.election.Candidates;
+import io.tamada.ha.policy.election.Heartbeat;
 import io.tamada.ha.policy.election.Obstacles;
 import io.tamada.ha.policy.leader.SteppingDown;
-import io.tamada.ha.policy.lease.VanishedLease;
 import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.policy.standby.ReadFitness;
 import io.tamada.ha.port.Mailbox;
@@ -428,10 +428,10 @@ final class StatusPublisher {
         if (memory.requests().restartTurn() != null) {
             own.put(MemberStatus.CLAIMS_RESTART, true);
         }
-        if (RestoreFirst.isPublished(seen)) {
-            own.put(RestoreFirst.FIELD, true);
+        if (BootstrapState.publishesRestore(seen)) {
+            own.put(BootstrapState.FIELD, true);
         }
-        if (VanishedLease.isPublished(seen)) {
+        if (Heartbeat.isPublished(seen)) {
             own.put(MemberStatus.WAITS_FOR_LEASE, true);
             HeldLease lease = leaseActedOn(seen, memory);
             if (lease != null) {

@@ -68,7 +68,7 @@ class AbandonedWalRulesTest {
 
     private static @Nullable Problem alarm(Given a) {
         Observation seen = a.observation();
-        return AbandonedWal.problem(seen, seen.memory());
+        return AbandonedWal.problem(seen, seen.memory().election().abandoned());
     }
 
     @Test

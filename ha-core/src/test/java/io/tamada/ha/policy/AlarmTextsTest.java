@@ -12,7 +12,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.policy.agent.Waits;
-import io.tamada.ha.policy.recovery.ConnectionRules;
+import io.tamada.ha.policy.recovery.Connections;
 import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.standby.StarvedStandby;
@@ -106,7 +106,7 @@ class AlarmTextsTest {
                         case NOT_ACCEPTING -> "tamadactl failover";
                     };
             assertAlarm(
-                    ConnectionRules.problem(given().connectionsFail(cause, LONG).observation()),
+                    Connections.problem(given().connectionsFail(cause, LONG).observation()),
                     "PostgreSQL",
                     action);
         }

@@ -15,6 +15,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.standby.ReadFitness;
+import io.tamada.ha.policy.standby.Supply;
 import io.tamada.ha.port.Divergence;
 import java.time.Duration;
 import java.util.List;
@@ -80,7 +81,7 @@ class ReadFitnessTest {
         assertThat(serves(a)).isFalse();
 
         // Without a source, nothing shows any more that the WAL is missing.
-        ReadFitness.Supply found = a.observation().memory().standby().supply();
+        Supply found = a.observation().memory().standby().supply();
         Given later = disconnected(given().optime(5000)).remember(m -> m.supply = found);
         assertThat(serves(later.storeSilent())).isFalse();
         assertThat(serves(later.storeReturns().postgres(streaming(1, 2000, upstreamOf("b")))))

@@ -19,9 +19,9 @@ import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.policy.slots.SlotCopy;
-import io.tamada.ha.policy.standby.ReadFitness;
 import io.tamada.ha.policy.standby.StandbyState;
 import io.tamada.ha.policy.standby.StreamMemory;
+import io.tamada.ha.policy.standby.Supply;
 import io.tamada.ha.policy.sync.ReplicationState;
 import io.tamada.ha.policy.sync.SyncMemory;
 import java.time.Duration;
@@ -65,7 +65,7 @@ final class Remembered {
     SyncMemory sync;
     @Nullable SteppingDown steppingDown;
 
-    ReadFitness.Supply supply;
+    Supply supply;
 
     Remembered(Memory from) {
         supply = from.standby().supply();

@@ -12,7 +12,7 @@ import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.agent.Waits;
-import io.tamada.ha.policy.recovery.ConnectionRules;
+import io.tamada.ha.policy.recovery.Connections;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -42,9 +42,7 @@ class ServerHealthRulesTest {
             Given leader = leader().unresponsive(true, HOUR).connectionsFail(cause, HOUR);
 
             leader.turn().holds(Rule.UNRESPONSIVE).passes(Rule.GUARD);
-            assertThat(ConnectionRules.problem(leader.observation()))
-                    .asString()
-                    .contains("the error");
+            assertThat(Connections.problem(leader.observation())).asString().contains("the error");
         }
     }
 

@@ -9,6 +9,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.Tags;
+import io.tamada.ha.policy.slots.SlotComparison;
 import io.tamada.ha.policy.slots.SlotPlanner;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.SlotPlan;
@@ -150,7 +151,7 @@ class SlotPlannerTest {
         SlotPlan plan = plan(g);
         assertThat(plan.wanted()).containsEntry("x", physical(null, true));
         assertThat(
-                        SlotPlanner.isSatisfied(
+                        SlotComparison.isSatisfied(
                                 plan, Map.of("b", streams, "c", streams, "x", away), false))
                 .isTrue();
     }
@@ -256,7 +257,7 @@ class SlotPlannerTest {
                     true, true, Lsn.of(1), "app", "pgoutput", false, false, false, false, false);
 
     private static boolean inLine(Map<String, SlotFacts> slots) {
-        return SlotPlanner.isSatisfied(PLAN, slots, false);
+        return SlotComparison.isSatisfied(PLAN, slots, false);
     }
 
     @Test
@@ -313,15 +314,17 @@ class SlotPlannerTest {
                         true, false, Lsn.of(1), "app", "pgoutput", false, true, true, false, false);
         assertThat(inLine(Map.of("b", B, "l", LOGICAL_SLOT, "x", failover))).isTrue();
         SlotPlan paused = new SlotPlan(PLAN.wanted(), PLAN.ignored(), true, true);
-        assertThat(SlotPlanner.isSatisfied(paused, slots, false)).isTrue();
+        assertThat(SlotComparison.isSatisfied(paused, slots, false)).isTrue();
     }
 
     @Test
     void postgresql_17_carries_failover_slots_by_itself_once_a_former_primarys_own_are_gone() {
         SlotPlan plan = new SlotPlan(Map.of(), List.of(), false, true);
-        assertThat(SlotPlanner.isSatisfied(plan, Map.of("feed", failover(true)), true)).isTrue();
-        assertThat(SlotPlanner.isSatisfied(plan, Map.of("feed", failover(false)), true)).isFalse();
-        assertThat(SlotPlanner.isSatisfied(plan, Map.of("feed", failover(false)), false)).isTrue();
+        assertThat(SlotComparison.isSatisfied(plan, Map.of("feed", failover(true)), true)).isTrue();
+        assertThat(SlotComparison.isSatisfied(plan, Map.of("feed", failover(false)), true))
+                .isFalse();
+        assertThat(SlotComparison.isSatisfied(plan, Map.of("feed", failover(false)), false))
+                .isTrue();
     }
 
     private static SlotFacts failover(boolean synced) {

@@ -9,7 +9,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.StorageFault;
-import io.tamada.ha.policy.recovery.ConnectionRules;
+import io.tamada.ha.policy.recovery.Connections;
 import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
@@ -78,7 +78,7 @@ class StorageRulesTest {
         assertThat(Problems.ofStorage(seen))
                 .extracting(Problem::message)
                 .isEqualTo(DETACHED.problem());
-        assertThat(ConnectionRules.problem(seen)).isNull();
+        assertThat(Connections.problem(seen)).isNull();
     }
 
     @Test

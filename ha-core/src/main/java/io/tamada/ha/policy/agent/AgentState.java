@@ -3,9 +3,8 @@ package io.tamada.ha.policy.agent;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterSettings;
-import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.LeaseMargins;
-import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Observed;
 import io.tamada.ha.policy.Outcome;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -27,30 +26,21 @@ public record AgentState(
 
     public static final AgentState NONE = new AgentState(null, false, null, false, null);
 
-    public static void beginCycle(DecisionContext d) {
-        AgentState s = d.memory.agent;
-        Long first = d.since(s.firstTurnNanos, true);
-        Long dcs = d.since(s.dcsSinceNanos, d.seen.view() != null);
-        d.memory.agent =
-                new AgentState(first, d.paused(), s.configured, s.startedWithoutStore, dcs);
+    public AgentState beginCycle(Observed seen) {
+        Long first = seen.since(firstTurnNanos, true);
+        Long dcs = seen.since(dcsSinceNanos, seen.view() != null);
+        return new AgentState(first, seen.paused(), configured, startedWithoutStore, dcs);
     }
 
     /// A write without a response shows an outage as well as a failed read does. So does a cycle
     /// that outlasts its view: the other members have waited for the same peers, and lost their
     /// keys.
-    public static void update(DecisionContext d) {
-        AgentState s = d.memory.agent;
-        if (d.seen.view() == null
-                || d.seen.evidence().outcomes().values().stream()
-                        .anyMatch(AgentState::isUnanswered)) {
-            d.memory.agent =
-                    new AgentState(
-                            s.firstTurnNanos,
-                            s.wasPaused,
-                            s.configured,
-                            s.startedWithoutStore,
-                            null);
-        }
+    public AgentState update(Observed seen) {
+        return seen.view() == null
+                        || seen.evidence().outcomes().values().stream()
+                                .anyMatch(AgentState::isUnanswered)
+                ? new AgentState(firstTurnNanos, wasPaused, configured, startedWithoutStore, null)
+                : this;
     }
 
     private static boolean isUnanswered(Outcome outcome) {
@@ -58,32 +48,24 @@ public record AgentState(
                 || outcome instanceof Outcome.OfWrite(WriteResult.Unknown _);
     }
 
-    public static void configured(Memory.Draft memory, @Nullable ClusterSettings settings) {
-        AgentState s = memory.agent;
-        memory.agent =
-                new AgentState(
-                        s.firstTurnNanos,
-                        s.wasPaused,
-                        settings,
-                        s.startedWithoutStore,
-                        s.dcsSinceNanos);
+    public AgentState withConfigured(@Nullable ClusterSettings settings) {
+        return new AgentState(
+                firstTurnNanos, wasPaused, settings, startedWithoutStore, dcsSinceNanos);
     }
 
-    public static void startsWithoutDcs(DecisionContext d) {
-        AgentState s = d.memory.agent;
-        d.memory.agent =
-                new AgentState(s.firstTurnNanos, s.wasPaused, s.configured, true, s.dcsSinceNanos);
+    public AgentState startsWithoutDcs() {
+        return new AgentState(firstTurnNanos, wasPaused, configured, true, dcsSinceNanos);
     }
 
     /// Whether every lease and consent from before this agent's start has expired.
-    public static boolean hasRunForTtl(DecisionContext d) {
-        return d.hasLasted(d.memory.agent.firstTurnNanos, d.ttl());
+    public boolean hasRunForTtl(Observed seen) {
+        return seen.hasLasted(firstTurnNanos, seen.ttl());
     }
 
     /// Whether a member key may be missing only because of an outage of the DCS. Its member has one
     /// ttl to write it again, after it has waited for the peers that were lost in that outage.
-    public static boolean keysMayReturn(DecisionContext d) {
-        Duration peers = LeaseMargins.peerTimeout(d.seen.settings().timings());
-        return !d.hasLasted(d.memory.agent.dcsSinceNanos, d.ttl().plus(peers));
+    public boolean keysMayReturn(Observed seen) {
+        Duration peers = LeaseMargins.peerTimeout(seen.settings().timings());
+        return !seen.hasLasted(dcsSinceNanos, seen.ttl().plus(peers));
     }
 }

@@ -6,16 +6,27 @@ import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.recovery.StartAttempts;
+import io.tamada.ha.policy.slots.SlotComparison;
 import io.tamada.ha.policy.slots.SlotPlanner;
 import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.PostgresTask.Stop;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.SlotRecord;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Work that every member does in every HA cycle: configuration and, on a running server, slots.
 public final class CommonRules {
+
+    public static final PostgresTask STOP =
+            new Stop(Stop.Mode.FAST, false, null, Stop.Reason.SHUTDOWN);
+
+    /// How long a shutdown started outside the agent may take before the agent completes it.
+    private static final Duration FOREIGN_SHUTDOWN = Duration.ofSeconds(5);
 
     private CommonRules() {}
 
@@ -25,7 +36,7 @@ public final class CommonRules {
         if (d.seen.settings().equals(d.memory.agent.configured()) || !d.notYet(Rule.CONFIGURE)) {
             return null;
         }
-        AgentState.configured(d.memory, d.seen.settings());
+        d.memory.agent = d.memory.agent.withConfigured(d.seen.settings());
         return d.operate(Rule.CONFIGURE, new PostgresOrder.Configure(d.seen.settings()));
     }
 
@@ -33,7 +44,7 @@ public final class CommonRules {
     static @Nullable Decision configureUntilDone(DecisionContext d) {
         String why = d.failure(Rule.CONFIGURE);
         if (why != null) {
-            AgentState.configured(d.memory, null);
+            d.memory.agent = d.memory.agent.withConfigured(null);
             d.because("failed to apply the configuration: " + why);
         }
         return configure(d);
@@ -61,10 +72,10 @@ public final class CommonRules {
                     return slot == null
                             || slot.lost()
                             || slot.position() == null
-                            || !SlotPlanner.isOfKind(wanted.getValue().definition(), slot);
+                            || !SlotComparison.isOfKind(wanted.getValue().definition(), slot);
                 });
         SlotPlan plan = new SlotPlan(existing, full.ignored(), true, false);
-        return SlotPlanner.isSatisfied(plan, server.slots(), false)
+        return SlotComparison.isSatisfied(plan, server.slots(), false)
                 ? null
                 : d.operate(Rule.SYNC_SLOTS, new PostgresOrder.SyncSlots(plan));
     }
@@ -84,13 +95,32 @@ public final class CommonRules {
         // Slots that Patroni or an earlier release has created are in place, but not on record.
         SlotRecord record = d.seen.facts().slotRecord();
         boolean recorded = record == null || record.planned(plan).equals(record);
-        if (recorded && SlotPlanner.isSatisfied(plan, server.slots(), standby)) {
+        if (recorded && SlotComparison.isSatisfied(plan, server.slots(), standby)) {
             return null;
         }
         boolean merelyBehind =
-                SlotPlanner.isSatisfied(plan.withoutPositions(), server.slots(), standby);
+                SlotComparison.isSatisfied(plan.withoutPositions(), server.slots(), standby);
         return d.operate(
                 Rule.SYNC_SLOTS,
                 new PostgresOrder.SyncSlots(merelyBehind ? plan.keepingUnknown() : plan));
+    }
+
+    /// A smart shutdown waits for the last client while it rejects new ones.
+    ///
+    /// @return null unless such a shutdown has lasted too long
+    public static @Nullable Decision completeShutdown(DecisionContext d) {
+        return d.permits(Rule.COMPLETE_SHUTDOWN)
+                        && d.hasLasted(d.memory.waits.stopping(), FOREIGN_SHUTDOWN)
+                ? d.begin(Rule.COMPLETE_SHUTDOWN, STOP)
+                : null;
+    }
+
+    /// Delays the next start, for twice as long each time.
+    ///
+    /// @return null if the server may be started
+    public static @Nullable Decision delayStart(DecisionContext d) {
+        StartAttempts attempts = d.memory.start.attempts();
+        String delay = attempts == null ? null : attempts.delay(d.seen);
+        return delay == null ? null : d.holdFor(Duration.ofSeconds(2), Rule.START_FAILED, delay);
     }
 }

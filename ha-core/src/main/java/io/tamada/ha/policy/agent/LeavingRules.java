@@ -7,6 +7,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.leader.SwitchoverRules;
+import io.tamada.ha.policy.lease.Demotion;
 import io.tamada.ha.policy.lease.FailsafeListRules;
 import io.tamada.ha.policy.sync.SyncStandbyRelease;
 import io.tamada.ha.port.PostgresTask;
@@ -28,7 +29,9 @@ public record LeavingRules(DecisionContext d, @Nullable ClusterView view) {
                     : d.said(new Decision.Exit(Rule.LEAVE_RUNNING, 0));
         }
         // The next primary must not wait for this member to reconnect.
-        RequestState.releasesSyncDuty(d, d.seen.settings().replication().isSynchronous());
+        d.memory.requests =
+                d.memory.requests.releasesSyncDuty(
+                        d.seen, d.seen.settings().replication().isSynchronous());
         if (d.seen.task() instanceof TaskView.Running(PostgresTask task, _, boolean cancelled)) {
             return task instanceof PostgresTask.Stop stop
                     ? stopping(stop)
@@ -60,7 +63,7 @@ public record LeavingRules(DecisionContext d, @Nullable ClusterView view) {
         }
         boolean leads = d.seen.lease() != null;
         if (leads) {
-            SteppingDown.begin(d, SteppingDown.Why.SHUTDOWN);
+            Demotion.begin(d, SteppingDown.Why.SHUTDOWN);
         }
         PostgresTask task =
                 new Stop(

@@ -1,7 +1,6 @@
 package io.tamada.ha.policy.agent;
 
-import io.tamada.ha.policy.Decision;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Knowledge;
 import io.tamada.ha.policy.Rule;
 import java.util.EnumSet;
 import java.util.Set;
@@ -41,19 +40,9 @@ public final class Pause {
 
     private Pause() {}
 
-    public static boolean permits(DecisionContext d, Rule rule) {
-        return !d.paused()
+    public static boolean permits(Knowledge k, Rule rule) {
+        return !k.paused()
                 || PERMITTED.contains(rule)
-                || (d.memory.start.owed() && UNTIL_STARTED.contains(rule));
-    }
-
-    public static Decision enforced(DecisionContext d, Decision decision) {
-        boolean acts =
-                decision instanceof Decision.Begin
-                        || decision instanceof Decision.Fence
-                        || decision instanceof Decision.Cancel;
-        return !acts || permits(d, decision.rule())
-                ? decision
-                : d.hold(Rule.WAIT_FOR_RESUME, decision.rule().label());
+                || (k.memory().start().owed() && UNTIL_STARTED.contains(rule));
     }
 }

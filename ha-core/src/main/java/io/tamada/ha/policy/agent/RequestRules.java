@@ -16,8 +16,6 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.PendingRequest;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.leader.LeaderState;
-import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.policy.sync.SyncStandbyRelease;
 import io.tamada.ha.port.PostgresTask;
@@ -40,9 +38,9 @@ public record RequestRules(DecisionContext d, ClusterView view) {
             }
         }
         Decision planned = scheduledRestart();
-        if (planned == null && !RestartTurn.isPending(d)) {
+        if (planned == null && !d.memory.requests.awaitsRestartTurn()) {
             // No stop is pending any more, so this standby may be synchronous again.
-            RequestState.releasesSyncDuty(d, false);
+            d.memory.requests = d.memory.requests.releasesSyncDuty(d.seen, false);
         }
         return planned;
     }
@@ -105,7 +103,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
     }
 
     private Decision begin(RestartFilter filter, @Nullable Long id) {
-        StartState.requested(d, filter.timeout());
+        d.memory.start = d.memory.start.requested(filter.timeout());
         PostgresTask restart = new PostgresTask.Restart(null, d.startTimeout());
         return d.said(new Decision.Begin(Rule.RESTART, restart, id));
     }
@@ -147,7 +145,9 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         }
         LocalPostgres.Server server = d.seen.postgres().running();
         Instant started = server == null ? null : server.postmasterStart();
-        RequestState.schedule(d, new ScheduledRestart(schedule.filter(), schedule.at(), started));
+        d.memory.requests =
+                d.memory.requests.schedule(
+                        new ScheduledRestart(schedule.filter(), schedule.at(), started));
         return done(id);
     }
 
@@ -155,7 +155,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         if (d.memory.requests.scheduledRestart() == null) {
             return refuse(id, Reason.NOTHING_SCHEDULED, "no restarts are scheduled");
         }
-        RequestState.schedule(d, null);
+        d.memory.requests = d.memory.requests.schedule(null);
         return done(id);
     }
 
@@ -166,7 +166,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
             return null;
         }
         if (!server.postmasterStart().equals(planned.postmasterStart())) {
-            RequestState.schedule(d, null);
+            d.memory.requests = d.memory.requests.schedule(null);
             return d.pass(
                     "cancelled the scheduled restart: PostgreSQL was restarted in the meantime");
         }
@@ -177,7 +177,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         // A restart that is waiting for removal from the synchronous standbys started on time.
         boolean begun = d.memory.requests.syncDutyReleasedAtNanos() != null;
         if (!begun && d.isTooLate(late)) {
-            RequestState.schedule(d, null);
+            d.memory.requests = d.memory.requests.schedule(null);
             return d.pass(
                     "discarded the scheduled restart: its time %s is too far in the past"
                             .formatted(planned.at()));
@@ -186,7 +186,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         if (duty != null) {
             return duty;
         }
-        RequestState.schedule(d, null);
+        d.memory.requests = d.memory.requests.schedule(null);
         return matches(server, planned.filter()) ? begin(planned.filter(), null) : null;
     }
 
@@ -224,7 +224,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         if (d.seen.lease() == null) {
             return refuse(id, Reason.NOT_READY, "only the leader can remove a member");
         }
-        LeaderState.expires(d, SlotNames.of(name));
+        d.memory.leader = d.memory.leader.expires(d.seen, SlotNames.of(name));
         return done(id);
     }
 

@@ -5,7 +5,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.ScheduledRestart;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observed;
 import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -34,81 +34,59 @@ public record RequestState(
     /// The end of the leader's WAL at one time.
     public record Mark(Lsn position, long atNanos) {}
 
-    public static void update(DecisionContext d, ClusterView view) {
-        RestartTurn.update(d);
-        RequestState s = d.memory.requests;
+    public RequestState update(Observed seen, ClusterView view) {
+        RequestState next = claims(restartTurn == null ? null : restartTurn.next(seen));
         Revision request = view.failover() == null ? null : view.failover().revision();
-        if (s.pending == null || !s.pending.request.equals(request)) {
-            pends(d, request == null ? null : new Pending(request, d.seen.now(), null));
-        }
+        return pending != null && pending.request.equals(request)
+                ? next
+                : next.pends(request == null ? null : new Pending(request, seen.now(), null));
     }
 
-    public static void pends(DecisionContext d, @Nullable Pending pending) {
-        RequestState s = d.memory.requests;
-        d.memory.requests =
-                new RequestState(
-                        s.scheduledRestart,
-                        s.syncDutyReleasedAtNanos,
-                        s.abandonedStop,
-                        pending,
-                        s.restartTurn);
+    public RequestState pends(@Nullable Pending pending) {
+        return new RequestState(
+                scheduledRestart, syncDutyReleasedAtNanos, abandonedStop, pending, restartTurn);
     }
 
     /// Restores a scheduled restart that the previous agent run published.
-    public static void restore(DecisionContext d, ClusterView view) {
-        MemberStatus published = view.member(d.me());
-        if (published != null && d.memory.requests.scheduledRestart == null) {
-            schedule(d, published.scheduledRestart());
-        }
+    public RequestState restore(Observed seen, ClusterView view) {
+        MemberStatus published = view.member(seen.name());
+        return published != null && scheduledRestart == null
+                ? schedule(published.scheduledRestart())
+                : this;
     }
 
-    static void schedule(DecisionContext d, @Nullable ScheduledRestart restart) {
-        RequestState s = d.memory.requests;
-        d.memory.requests =
-                new RequestState(
-                        restart,
-                        s.syncDutyReleasedAtNanos,
-                        s.abandonedStop,
-                        s.pending,
-                        s.restartTurn);
+    public RequestState schedule(@Nullable ScheduledRestart restart) {
+        return new RequestState(
+                restart, syncDutyReleasedAtNanos, abandonedStop, pending, restartTurn);
     }
 
-    public static void releasesSyncDuty(DecisionContext d, boolean releases) {
-        RequestState s = d.memory.requests;
-        Long since = d.since(s.syncDutyReleasedAtNanos, releases);
-        d.memory.requests =
-                new RequestState(
-                        s.scheduledRestart, since, s.abandonedStop, s.pending, s.restartTurn);
+    public RequestState releasesSyncDuty(Observed seen, boolean releases) {
+        Long since = seen.since(syncDutyReleasedAtNanos, releases);
+        return new RequestState(scheduledRestart, since, abandonedStop, pending, restartTurn);
     }
 
-    static void claims(DecisionContext d, @Nullable RestartTurn turn) {
-        RequestState s = d.memory.requests;
-        d.memory.requests =
-                new RequestState(
-                        s.scheduledRestart,
-                        s.syncDutyReleasedAtNanos,
-                        s.abandonedStop,
-                        s.pending,
-                        turn);
+    public RequestState claims(@Nullable RestartTurn turn) {
+        return new RequestState(
+                scheduledRestart, syncDutyReleasedAtNanos, abandonedStop, pending, turn);
     }
 
-    public static void stopAbandoned(DecisionContext d, @Nullable String why) {
-        RequestState s = d.memory.requests;
-        d.memory.requests =
-                new RequestState(
-                        s.scheduledRestart,
-                        s.syncDutyReleasedAtNanos,
-                        why,
-                        s.pending,
-                        s.restartTurn);
+    public RequestState stopAbandoned(@Nullable String why) {
+        return new RequestState(
+                scheduledRestart, syncDutyReleasedAtNanos, why, pending, restartTurn);
     }
 
-    public static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {
+    public RequestState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
         if (StartState.isStart(task)) {
-            releasesSyncDuty(d, false);
-        } else if (task instanceof PostgresTask.Stop) {
-            stopAbandoned(
-                    d, result instanceof TaskResult.Failed f && !f.retry() ? f.problem() : null);
+            return releasesSyncDuty(seen, false);
         }
+        return task instanceof PostgresTask.Stop
+                ? stopAbandoned(
+                        result instanceof TaskResult.Failed f && !f.retry() ? f.problem() : null)
+                : this;
+    }
+
+    /// Whether this member has claimed a restart that has not begun.
+    public boolean awaitsRestartTurn() {
+        return restartTurn != null && !restartTurn.used();
     }
 }

@@ -12,10 +12,10 @@ import io.tamada.ha.policy.Situation;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.bootstrap.DuplicateName;
 import io.tamada.ha.policy.lease.FailsafeView;
-import io.tamada.ha.policy.lease.LeaseState;
-import io.tamada.ha.policy.recovery.ConnectionRules;
+import io.tamada.ha.policy.recovery.Connections;
 import io.tamada.ha.policy.standby.FollowerRules;
 import io.tamada.ha.policy.standby.RecoveryConflicts;
+import io.tamada.ha.policy.standby.Upstreams;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -58,7 +58,7 @@ public final class RoutineWork {
             return null;
         }
         if (d.seen.postgres().running() == null) {
-            return ConnectionRules.mayNeedOtherSettings(d.seen) ? CommonRules.configure(d) : null;
+            return Connections.mayNeedOtherSettings(d.seen) ? CommonRules.configure(d) : null;
         }
         if (situation instanceof Situation.StoreSilent && hasTime(d, hold)) {
             return withoutDcs(d);
@@ -74,11 +74,11 @@ public final class RoutineWork {
 
         return d.seen.view() != null
                 || d.memory.cluster.lastHealthy() != null
-                || AgentState.hasRunForTtl(d);
+                || d.memory.agent.hasRunForTtl(d.seen);
     }
 
     private static boolean hasTime(DecisionContext d, Decision.Hold hold) {
-        return !LeaseState.isWritable(d)
+        return !d.seen.isWritable()
                 || !d.permits(Rule.STOP_BEFORE_EDGE)
                 || hold.rule() == Rule.LEADS_BY_CONSENT
                 || d.entitledFor().compareTo(LeaseMargins.stop(d.effectiveTtl()).plus(ORDER)) > 0;
@@ -108,7 +108,7 @@ public final class RoutineWork {
         if (d.standbyCluster()
                 && CANNOT_LEAD.contains(hold.rule())
                 && d.seen.postgres() instanceof LocalPostgres.Standby standby) {
-            Upstream wanted = d.upstream(view, null);
+            Upstream wanted = Upstreams.wanted(d, view, null);
             Decision follow =
                     !wanted.equals(standby.upstream()) ? FollowerRules.repoint(d, wanted) : null;
             if (follow != null) {

@@ -10,15 +10,14 @@ import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.PendingRequest;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.leader.LeaderRules;
 import io.tamada.ha.policy.leader.StalledPromotion;
-import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.leader.SuccessionRules;
-import io.tamada.ha.policy.recovery.RewindState;
-import io.tamada.ha.policy.recovery.StorageRules;
+import io.tamada.ha.policy.lease.Demotion;
+import io.tamada.ha.policy.recovery.StorageFaults;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
@@ -46,7 +45,7 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
                     && force
                     && d.seen.lease() == null
                     && d.anotherLeads(view)) {
-                return isCancelled(d)
+                return d.seen.isTaskCancelled()
                         ? null
                         : d.said(new Decision.Cancel(Rule.CANCEL_FOR_REINITIALIZE));
             }
@@ -65,7 +64,7 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
     /// the cluster, because it may be idle while the source writes a checkpoint.
     private @Nullable Decision cancelStalled() {
         Duration unmeasured = d.seen.lease() != null ? elapsed : Duration.ZERO;
-        if (isCancelled(d) || d.stalled(unmeasured).compareTo(d.startTimeout()) <= 0) {
+        if (d.seen.isTaskCancelled() || d.stalled(unmeasured).compareTo(d.startTimeout()) <= 0) {
             return null;
         }
         if (task instanceof PostgresTask.CrashRecovery) {
@@ -85,12 +84,12 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
     // ---- with the lease
 
     private Decision leading() {
-        StorageFault storage = StorageRules.fault(d);
+        StorageFault storage = StorageFaults.certain(d.seen);
         if (storage != null
                 && !storage.answers()
                 && d.permits(Rule.HAND_OVER_STORAGE)
                 && d.seen.postgres().isUp()
-                && !isCancelled(d)) {
+                && !d.seen.isTaskCancelled()) {
             // Waiting for the disk looks like progress, so the task would never end.
             return d.said(new Decision.Fence(Rule.HAND_OVER_STORAGE), storage.problem());
         }
@@ -114,7 +113,7 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
     }
 
     private Decision await(Duration atMost, Rule rule) {
-        return d.holdFor(DecisionContext.shorter(atMost, d.loopWait()), rule, task.title());
+        return d.holdFor(Durations.shorter(atMost, d.loopWait()), rule, task.title());
     }
 
     /// Releases the lease once a standby has the shutdown checkpoint. No commit can be lost after
@@ -131,7 +130,7 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
         return switch (SuccessionRules.whoHasAll(d, view, d.memory.steppingDown, shutdown)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ ->
-                    SteppingDown.release(d, Rule.RELEASE_EARLY, shutdown.publish());
+                    Demotion.release(d, Rule.RELEASE_EARLY, shutdown.publish());
             case SuccessionRules.Answer.No(String reason) -> {
                 d.because("keeping the leader lease until PostgreSQL has stopped: " + reason);
                 yield d.holdFor(VERY_SOON, Rule.STOPS_TO_HAND_OVER, stop.title());
@@ -145,8 +144,8 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
         if (d.memory.bootstrap.isRunning() || !d.permits(Rule.FENCE_DURING_TASK)) {
             return d.holdFor(Duration.ofSeconds(1), Rule.TASK_RUNS, task.title());
         }
-        if (task instanceof PostgresTask.Promote && !isCancelled(d)) {
-            RewindState.suspect(d);
+        if (task instanceof PostgresTask.Promote && !d.seen.isTaskCancelled()) {
+            d.memory.rewind = d.memory.rewind.suspect();
             return d.said(new Decision.Cancel(Rule.LOST_LEASE_BEFORE_PROMOTE));
         }
         boolean writable =
@@ -156,12 +155,8 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
                 task instanceof PostgresTask.Stop
                         && !(d.seen.postgres() instanceof LocalPostgres.Primary);
         if (writable && !stops) {
-            return d.fence(Rule.FENCE_DURING_TASK, task.title());
+            return Demotion.fence(d, Rule.FENCE_DURING_TASK, task.title());
         }
         return await(Duration.ofSeconds(1), Rule.TASK_RUNS);
-    }
-
-    public static boolean isCancelled(DecisionContext d) {
-        return d.seen.task() instanceof TaskView.Running(_, _, boolean cancelled) && cancelled;
     }
 }

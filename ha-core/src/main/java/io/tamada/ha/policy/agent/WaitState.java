@@ -1,10 +1,8 @@
 package io.tamada.ha.policy.agent;
 
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observed;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.bootstrap.DuplicateName;
-import io.tamada.ha.policy.standby.RecoveryConflicts;
 import io.tamada.ha.port.TaskResult;
 import org.jspecify.annotations.Nullable;
 
@@ -25,39 +23,26 @@ public record WaitState(
 
     public static final WaitState NONE = new WaitState(null, null, null, null, null);
 
-    public static void update(DecisionContext d) {
-        WaitState s = d.memory.waits;
+    public WaitState update(Observed seen, boolean isNameTaken, boolean isAwaited) {
         boolean progress =
-                d.seen.task() instanceof TaskView.Ended(_, TaskResult result) && result.succeeded();
+                seen.task() instanceof TaskView.Ended(_, TaskResult result) && result.succeeded();
         boolean stops =
-                d.seen.postgres() instanceof LocalPostgres.Stopping
-                        && d.seen.task() instanceof TaskView.Idle;
-        Long waiting = progress ? null : s.waiting;
-        Long taken = d.since(s.nameTaken, DuplicateName.isTaken(d.seen));
-        d.memory.waits =
-                new WaitState(
-                        waiting,
-                        d.since(s.stopping, stops),
-                        s.unsettled,
-                        taken,
-                        d.since(s.awaited, RecoveryConflicts.isAwaited(d)));
+                seen.postgres() instanceof LocalPostgres.Stopping
+                        && seen.task() instanceof TaskView.Idle;
+        return new WaitState(
+                progress ? null : waiting,
+                seen.since(stopping, stops),
+                unsettled,
+                seen.since(nameTaken, isNameTaken),
+                seen.since(awaited, isAwaited));
     }
 
-    public static void waits(DecisionContext d, boolean holds) {
-        WaitState s = d.memory.waits;
-        d.memory.waits =
-                new WaitState(
-                        d.since(s.waiting, holds), s.stopping, s.unsettled, s.nameTaken, s.awaited);
+    public WaitState waits(Observed seen, boolean holds) {
+        return new WaitState(seen.since(waiting, holds), stopping, unsettled, nameTaken, awaited);
     }
 
-    public static void settles(DecisionContext d, boolean settled) {
-        WaitState s = d.memory.waits;
-        d.memory.waits =
-                new WaitState(
-                        s.waiting,
-                        s.stopping,
-                        d.since(s.unsettled, !settled),
-                        s.nameTaken,
-                        s.awaited);
+    public WaitState settles(Observed seen, boolean settled) {
+        return new WaitState(
+                waiting, stopping, seen.since(unsettled, !settled), nameTaken, awaited);
     }
 }

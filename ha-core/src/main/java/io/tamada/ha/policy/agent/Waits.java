@@ -10,15 +10,12 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.Decision;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Knowledge;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.bootstrap.IdentityRules;
-import io.tamada.ha.policy.bootstrap.RestoreFirst;
-import io.tamada.ha.policy.bootstrap.UnseenLeader;
 import io.tamada.ha.policy.election.Candidates;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
@@ -37,9 +34,6 @@ public final class Waits {
     /// Copies and scripts may be idle while another host works for them.
     private static final Duration IDLE_MAX = Duration.ofMinutes(5);
 
-    /// How long a shutdown started outside the agent may take before the agent completes it.
-    private static final Duration FOREIGN_SHUTDOWN = Duration.ofSeconds(5);
-
     private static final Set<Rule> STEADY =
             EnumSet.of(
                     Rule.LEADS,
@@ -53,6 +47,8 @@ public final class Waits {
                     Rule.RACE_BACKOFF,
                     Rule.WAIT_FOR_UPSTREAM);
 
+    private static final AlarmCode AWAITS_RESTORE = AlarmCode.critical("awaits_restore");
+
     private Waits() {}
 
     /// One ttl, within which a normal failover completes.
@@ -64,31 +60,22 @@ public final class Waits {
         return Duration.ofNanos(Math.clamp(value.toNanos(), ALARM_MIN.toNanos(), most.toNanos()));
     }
 
-    public static void holds(DecisionContext d, Rule rule) {
+    /// Whether a hold by this rule is a wait that must end.
+    public static boolean isWait(Knowledge k, Rule rule) {
         // The member that bootstraps the cluster reports its own progress.
         boolean anotherWorks =
                 rule == Rule.WAIT_FOR_BOOTSTRAP
-                        && d.storedView().initialization() instanceof Initialization.InProgress;
+                        && k.storedView().initialization() instanceof Initialization.InProgress;
         boolean recovers =
-                d.seen.task() instanceof TaskView.Idle && d.seen.health().progress() != null;
-        WaitState.waits(d, !STEADY.contains(rule) && !anotherWorks && !recovers);
-    }
-
-    /// A smart shutdown waits for the last client while it rejects new ones.
-    ///
-    /// @return null unless such a shutdown has lasted too long
-    public static @Nullable Decision completeShutdown(DecisionContext d) {
-        return d.permits(Rule.COMPLETE_SHUTDOWN)
-                        && d.hasLasted(d.memory.waits.stopping(), FOREIGN_SHUTDOWN)
-                ? d.begin(Rule.COMPLETE_SHUTDOWN, IdentityRules.STOP)
-                : null;
+                k.seen().task() instanceof TaskView.Idle && k.seen().health().progress() != null;
+        return !STEADY.contains(rule) && !anotherWorks && !recovers;
     }
 
     /// Returns the alarm for a long wait; null if the member is in a steady state, makes progress
     /// or has waited only briefly.
     public static @Nullable Problem problem(Observation seen, Step step) {
         if (step.decision().rule() == Rule.LEADER_IN_OTHER_DCS) {
-            return UnseenLeader.problem(seen, step.says());
+            return ofLeaderInOtherDcs(seen, step.says());
         }
         ServerHealth.Progress progress = seen.health().progress();
         if (progress != null) {
@@ -110,7 +97,7 @@ public final class Waits {
                             "no member has data, but the DCS holds the state of an earlier cluster with this name, which prevents a bootstrap",
                             "start a member that has the data; only if that cluster is gone for good, remove its leftover state with: tamadactl remove CLUSTER");
         }
-        Problem restore = RestoreFirst.problem(step);
+        Problem restore = ofRestore(step);
         if (restore != null) {
             return restore;
         }
@@ -202,5 +189,28 @@ public final class Waits {
                         "recovery has exceeded primary_start_timeout but continues because it is making progress",
                         "wait for it, or run: tamadactl failover")
                 : null;
+    }
+
+    /// Returns the alarm for [Rule#LEADER_IN_OTHER_DCS].
+    private static Problem ofLeaderInOtherDcs(Observation seen, String says) {
+        return AlarmCode.LEADER_IN_OTHER_DCS.problem(
+                says,
+                "give all members the same DCS, namespace and scope; only if no other member can be a primary, or this is a copy, run: tamadactl failover CLUSTER --candidate "
+                        + Values.shellWord(seen.me().name().value()));
+    }
+
+    /// Returns the alarm for a long wait for a restore; null for any other step.
+    private static @Nullable Problem ofRestore(Step step) {
+        return switch (step.decision().rule()) {
+            case WAIT_FOR_RESTORE ->
+                    AWAITS_RESTORE.problem(
+                            step.says(),
+                            "read that member's log, and correct its bootstrap method; only if you want an empty cluster, remove the method and restart its agent, or stop it and restart this one");
+            case WAIT_FOR_PARTNERS ->
+                    AWAITS_RESTORE.problem(
+                            step.says(),
+                            "start its agent; only if it is gone for good, remove it from partner_addrs and reload");
+            default -> null;
+        };
     }
 }

@@ -60,7 +60,7 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
     }
 
     private Decision create() {
-        BootstrapState.enter(d, BootstrapState.Phase.CREATING);
+        d.memory.bootstrap = d.memory.bootstrap.enter(BootstrapState.Phase.CREATING);
         StandbyCluster source = d.seen.settings().standbyCluster();
         return source == null
                 ? d.begin(Rule.BOOTSTRAP, new PostgresTask.Initialize())
@@ -102,10 +102,13 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
                 idle && view.initialization() instanceof Initialization.InProgress(Revision at)
                         ? at
                         : null;
-        return d.hasLasted(BootstrapState.idle(d, claim), d.ttl())
-                        && claim != null
+        d.memory.bootstrap = d.memory.bootstrap.idle(d.seen, claim);
+        BootstrapState.IdleClaim known = d.memory.bootstrap.idleClaim();
+        return known != null
+                        && d.hasElapsed(known.sinceNanos(), d.ttl())
                         && d.notYet(Rule.BOOTSTRAP_ABANDONED)
-                ? d.delete(Rule.BOOTSTRAP_ABANDONED, DcsKey.INITIALIZE, Precondition.at(claim))
+                ? d.delete(
+                        Rule.BOOTSTRAP_ABANDONED, DcsKey.INITIALIZE, Precondition.at(known.claim()))
                 : null;
     }
 
@@ -121,7 +124,7 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
 
     /// The bootstrap task is not running, and no result was recorded for it.
     private Decision interrupted() {
-        BootstrapState.enter(d, BootstrapState.Phase.FAILED);
+        d.memory.bootstrap = d.memory.bootstrap.enter(BootstrapState.Phase.FAILED);
         return failed();
     }
 
@@ -131,7 +134,7 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
             case LocalPostgres.Primary _ ->
                     d.begin(Rule.POST_BOOTSTRAP, new PostgresTask.FinishBootstrap());
             case LocalPostgres.Standby _ when source != null -> {
-                BootstrapState.enter(d, BootstrapState.Phase.FINISHED);
+                d.memory.bootstrap = d.memory.bootstrap.enter(BootstrapState.Phase.FINISHED);
                 yield finished();
             }
             case LocalPostgres.Stopped _ when source != null && !d.memory.start.recovering() ->
@@ -179,7 +182,7 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
             return d.acquire(Rule.BOOTSTRAP_LEAD, LeaseRequest.Mode.TAKE);
         }
         if (d.granted(Rule.BOOTSTRAP_LEAD)) {
-            BootstrapState.enter(d, BootstrapState.Phase.NONE);
+            d.memory.bootstrap = d.memory.bootstrap.enter(BootstrapState.Phase.NONE);
 
             MemberRole role = d.standbyCluster() ? MemberRole.STANDBY_LEADER : MemberRole.PRIMARY;
             return d.operate(Rule.BOOTSTRAPPED, new PostgresOrder.AssumeRole(role));

@@ -2,8 +2,9 @@ package io.tamada.ha.policy.bootstrap;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Revision;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observed;
 import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -18,6 +19,9 @@ public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim, Founder
 
     public static final BootstrapState NONE =
             new BootstrapState(Phase.NONE, null, Founders.UNKNOWN);
+
+    /// The field of the member key.
+    public static final String FIELD = "restores";
 
     public enum Phase {
         NONE,
@@ -47,60 +51,67 @@ public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim, Founder
         }
     }
 
-    public static void update(DecisionContext d, ClusterView view) {
-        if (RestoreFirst.exists(view)) {
-            know(d, Founders.UNKNOWN);
-            return;
+    public BootstrapState update(Observed seen, ClusterView view) {
+        if (clusterExists(view)) {
+            return know(Founders.UNKNOWN);
         }
-        Founders known = d.memory.bootstrap.founders;
-        Set<MemberName> restoring = new HashSet<>(known.restoring);
+        Set<MemberName> restoring = new HashSet<>(founders.restoring);
         restoring.removeAll(view.members().keySet());
         view.members().values().stream()
-                .filter(member -> RestoreFirst.restores(member) && !member.name().equals(d.me()))
+                .filter(member -> restores(member) && !member.name().equals(seen.name()))
                 .forEach(member -> restoring.add(member.name()));
-        know(d, new Founders(restoring, known.complete));
+        return know(new Founders(restoring, founders.complete));
     }
 
-    static void allFoundersSeen(DecisionContext d) {
-        know(d, new Founders(d.memory.bootstrap.founders.restoring, true));
+    public BootstrapState allFoundersSeen() {
+        return know(new Founders(founders.restoring, true));
     }
 
-    private static void know(DecisionContext d, Founders founders) {
-        BootstrapState state = d.memory.bootstrap;
-        d.memory.bootstrap = new BootstrapState(state.phase, state.idleClaim, founders);
+    private BootstrapState know(Founders known) {
+        return new BootstrapState(phase, idleClaim, known);
     }
 
     public boolean isRunning() {
         return phase != Phase.NONE;
     }
 
-    static void enter(DecisionContext d, Phase phase) {
-        d.memory.bootstrap =
-                new BootstrapState(
-                        phase, d.memory.bootstrap.idleClaim, d.memory.bootstrap.founders);
+    public BootstrapState enter(Phase next) {
+        return new BootstrapState(next, idleClaim, founders);
     }
 
-    /// Returns since when this key has been idle; null if `claim` is null.
-    static @Nullable Long idle(DecisionContext d, @Nullable Revision claim) {
-        IdleClaim known = d.memory.bootstrap.idleClaim;
-        if (known == null || !known.claim.equals(claim)) {
-            known = claim == null ? null : new IdleClaim(claim, d.seen.now());
-        }
-        d.memory.bootstrap =
-                new BootstrapState(d.memory.bootstrap.phase, known, d.memory.bootstrap.founders);
-        return known == null ? null : known.sinceNanos;
-    }
-
-    public static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {
+    public BootstrapState taskEnded(PostgresTask task, TaskResult result) {
         boolean ok = result.succeeded();
         if (task instanceof PostgresTask.Initialize) {
             // Recovery from a backup may take longer than the task waits.
             boolean starts = ok || result instanceof TaskResult.StillStarting;
-            enter(d, starts ? Phase.STARTED : Phase.FAILED);
-        } else if (task instanceof PostgresTask.FinishBootstrap) {
-            enter(d, ok ? Phase.FINISHED : Phase.FAILED);
-        } else if (StartState.isCopy(task) && d.memory.bootstrap.phase == Phase.CREATING) {
-            enter(d, ok ? Phase.STARTED : Phase.FAILED);
+            return enter(starts ? Phase.STARTED : Phase.FAILED);
         }
+        if (task instanceof PostgresTask.FinishBootstrap) {
+            return enter(ok ? Phase.FINISHED : Phase.FAILED);
+        }
+        return StartState.isCopy(task) && phase == Phase.CREATING
+                ? enter(ok ? Phase.STARTED : Phase.FAILED)
+                : this;
+    }
+
+    /// Whether this member's key must have the [#FIELD].
+    public static boolean publishesRestore(Observed seen) {
+        return seen.facts().restores() && !clusterExists(seen.viewOrEmpty());
+    }
+
+    static boolean restores(MemberStatus member) {
+        return Boolean.TRUE.equals(member.extra().at(FIELD));
+    }
+
+    static boolean clusterExists(ClusterView view) {
+        return !view.isLeaderless() || view.systemId() != null;
+    }
+
+    /// Notes which initialize key is idle; null for none.
+    public BootstrapState idle(Observed seen, @Nullable Revision claim) {
+        return idleClaim != null && idleClaim.claim.equals(claim)
+                ? this
+                : new BootstrapState(
+                        phase, claim == null ? null : new IdleClaim(claim, seen.now()), founders);
     }
 }

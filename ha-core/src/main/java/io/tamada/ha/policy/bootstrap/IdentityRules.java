@@ -10,17 +10,13 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.election.OutdatedDcs;
+import io.tamada.ha.policy.agent.CommonRules;
 import io.tamada.ha.policy.recovery.HostRules;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.PostgresTask.Stop;
 import org.jspecify.annotations.Nullable;
 
 /// Rules that check whether the local data belongs to this cluster.
 public record IdentityRules(DecisionContext d, ClusterView view) {
-
-    public static final PostgresTask STOP =
-            new Stop(Stop.Mode.FAST, false, null, Stop.Reason.SHUTDOWN);
 
     public @Nullable Decision decide() {
         SystemId local = d.seen.postgres().systemId();
@@ -50,7 +46,7 @@ public record IdentityRules(DecisionContext d, ClusterView view) {
         if (d.permits(Rule.STOP_FOREIGN)) {
             boolean tried = d.seen.task() instanceof TaskView.Ended(PostgresTask.Stop _, _);
             if (d.seen.postgres().isUp() && !tried) {
-                return d.begin(Rule.STOP_FOREIGN, STOP, local, cluster);
+                return d.begin(Rule.STOP_FOREIGN, CommonRules.STOP, local, cluster);
             }
             return d.mayRelease(Rule.FOREIGN_LEADER)
                     ? d.release(Rule.FOREIGN_LEADER, null)
@@ -88,8 +84,7 @@ public record IdentityRules(DecisionContext d, ClusterView view) {
     /// has had a leader during this agent's run.
     private boolean isNewIncarnation() {
         boolean primary =
-                d.seen.postgres() instanceof LocalPostgres.Primary
-                        || OutdatedDcs.isPrimaryData(d.seen.postgres());
+                d.seen.postgres() instanceof LocalPostgres.Primary || d.seen.hasPrimaryData();
         ClusterView last = d.memory.cluster.lastHealthy();
         return primary
                 && d.memory.lease.trustedNanos() == null

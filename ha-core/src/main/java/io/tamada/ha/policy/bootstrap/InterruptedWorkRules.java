@@ -1,13 +1,12 @@
 package io.tamada.ha.policy.bootstrap;
 
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.DataFacts;
-import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.Situation;
+import io.tamada.ha.policy.agent.CommonRules;
 import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.policy.recovery.RewindRules;
 import io.tamada.ha.policy.standby.Upstreams;
@@ -19,14 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class InterruptedWorkRules {
 
     private InterruptedWorkRules() {}
-
-    /// Whether the data is from a bootstrap that has to be resumed. Once the DCS has this system
-    /// identifier, the cluster exists and the data is that of an ordinary member.
-    public static boolean isUnfinishedBootstrap(Observation seen, ClusterView view) {
-        SystemId cluster = view.systemId();
-        return seen.data().interrupted() == DataFacts.Interrupted.BOOTSTRAP
-                && (cluster == null || !cluster.equals(seen.postgres().systemId()));
-    }
 
     /// @return null if no interrupted operation blocks the member
     public static @Nullable Decision decide(DecisionContext d, ClusterView view) {
@@ -40,12 +31,12 @@ public final class InterruptedWorkRules {
     /// Stops the server that a previous agent started. The bootstrap race then decides whether this
     /// member resumes or clones.
     private static @Nullable Decision stopBootstrap(DecisionContext d, ClusterView view) {
-        if (!isUnfinishedBootstrap(d.seen, view)
+        if (!Situation.isUnfinishedBootstrap(d.seen, view)
                 || !d.seen.postgres().isUp()
                 || !d.permits(Rule.STOP_INTERRUPTED_BOOTSTRAP)) {
             return null;
         }
-        return d.begin(Rule.STOP_INTERRUPTED_BOOTSTRAP, IdentityRules.STOP);
+        return d.begin(Rule.STOP_INTERRUPTED_BOOTSTRAP, CommonRules.STOP);
     }
 
     private static Decision replaceHalfRewound(DecisionContext d, ClusterView view) {

@@ -7,7 +7,6 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.election.ClusterState;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,7 @@ final class LeftoverKeys {
             return null;
         }
         DcsKey key = first(view);
-        ClusterState.forgetKeys(d);
+        d.memory.cluster = d.memory.cluster.forgetKeys();
         if (key == null) {
             return null;
         }

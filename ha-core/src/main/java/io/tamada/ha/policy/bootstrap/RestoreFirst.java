@@ -1,17 +1,12 @@
 package io.tamada.ha.policy.bootstrap;
 
-import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -24,11 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// others run, so they first wait for the keys of their partners.
 public final class RestoreFirst {
 
-    /// The field of the member key.
-    public static final String FIELD = "restores";
-
-    private static final AlarmCode AWAITS_RESTORE = AlarmCode.critical("awaits_restore");
-
     private static final Duration SOON = Duration.ofSeconds(1);
 
     /// Partners that have just formed the DCS write their keys at once.
@@ -36,23 +26,13 @@ public final class RestoreFirst {
 
     private RestoreFirst() {}
 
-    /// Whether this member's key must have the [#FIELD].
-    public static boolean isPublished(Observation seen) {
-        return seen.facts().restores() && !exists(seen.viewOrEmpty());
-    }
-
-    static boolean restores(MemberStatus member) {
-        return Boolean.TRUE.equals(member.extra().at(FIELD));
-    }
-
-    static boolean exists(ClusterView view) {
-        return !view.isLeaderless() || view.systemId() != null;
-    }
-
     /// @return null unless this member must not create the first data directory of the cluster
     static @Nullable Decision decide(DecisionContext d, ClusterView view) {
         boolean creates = d.seen.me().mayInitialize() || d.seen.me().cloneWithoutLeader();
-        if (!creates || exists(view) || d.seen.facts().restores() || d.standbyCluster()) {
+        if (!creates
+                || BootstrapState.clusterExists(view)
+                || d.seen.facts().restores()
+                || d.standbyCluster()) {
             return null;
         }
         // Asked during another member's bootstrap too, so that its exit after a failure blocks
@@ -64,7 +44,7 @@ public final class RestoreFirst {
             }
             absent = answer.absent();
             if (absent.isEmpty()) {
-                BootstrapState.allFoundersSeen(d);
+                d.memory.bootstrap = d.memory.bootstrap.allFoundersSeen();
             }
         }
         if (!(view.initialization() instanceof Initialization.Absent)) {
@@ -83,20 +63,5 @@ public final class RestoreFirst {
         return absent.isEmpty()
                 ? null
                 : d.holdFor(SOONER, Rule.WAIT_FOR_PARTNERS, String.join(", ", absent));
-    }
-
-    /// Returns the alarm for a long wait; null if the step is not one of these.
-    public static @Nullable Problem problem(Step step) {
-        return switch (step.decision().rule()) {
-            case WAIT_FOR_RESTORE ->
-                    AWAITS_RESTORE.problem(
-                            step.says(),
-                            "read that member's log, and correct its bootstrap method; only if you want an empty cluster, remove the method and restart its agent, or stop it and restart this one");
-            case WAIT_FOR_PARTNERS ->
-                    AWAITS_RESTORE.problem(
-                            step.says(),
-                            "start its agent; only if it is gone for good, remove it from partner_addrs and reload");
-            default -> null;
-        };
     }
 }

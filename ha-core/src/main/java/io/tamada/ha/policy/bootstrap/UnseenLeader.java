@@ -1,22 +1,16 @@
 package io.tamada.ha.policy.bootstrap;
 
-import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.SlotNames;
-import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.agent.AgentState;
-import io.tamada.ha.policy.election.ClusterState;
-import io.tamada.ha.policy.election.ElectionRules;
-import io.tamada.ha.policy.recovery.StartAttempts;
+import io.tamada.ha.policy.agent.CommonRules;
+import io.tamada.ha.policy.election.FailoverRequests;
 import io.tamada.ha.policy.standby.FollowerRules;
 import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.port.Divergence;
@@ -45,7 +39,7 @@ public record UnseenLeader(DecisionContext d, ClusterView view) {
             return d.said(new Decision.AskUpstream(Rule.ASK_UPSTREAM, source), name);
         }
         if (inService) {
-            ClusterState.upstreamServes(d);
+            d.memory.cluster = d.memory.cluster.upstreamServes(d.seen);
         }
         Long served = d.memory.cluster.upstreamServedNanos();
         boolean gone =
@@ -72,7 +66,7 @@ public record UnseenLeader(DecisionContext d, ClusterView view) {
                         ? stopped.standbySignal()
                         : !d.seen.postgres().mayAcceptWrites();
         boolean chosen =
-                ElectionRules.dueRequest(view, d) instanceof FailoverRequest.Failover request
+                FailoverRequests.dueRequest(d, view) instanceof FailoverRequest.Failover request
                         && d.me().equals(request.target());
         return standby
                 && d.memory.cluster.lastHealthy() == null
@@ -129,17 +123,9 @@ public record UnseenLeader(DecisionContext d, ClusterView view) {
         if (problem != null) {
             return d.hold(Rule.START_FAILED, problem);
         }
-        AgentState.startsWithoutDcs(d);
+        d.memory.agent = d.memory.agent.startsWithoutDcs();
         return d.first(
-                () -> StartAttempts.delay(d),
+                () -> CommonRules.delayStart(d),
                 () -> d.startStandby(Rule.START_STANDBY, from, false, Upstreams.name(from)));
-    }
-
-    /// Returns the alarm for [Rule#LEADER_IN_OTHER_DCS].
-    public static Problem problem(Observation seen, String says) {
-        return AlarmCode.LEADER_IN_OTHER_DCS.problem(
-                says,
-                "give all members the same DCS, namespace and scope; only if no other member can be a primary, or this is a copy, run: tamadactl failover CLUSTER --candidate "
-                        + Values.shellWord(seen.me().name().value()));
     }
 }

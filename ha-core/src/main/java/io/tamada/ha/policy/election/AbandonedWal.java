@@ -5,9 +5,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.Memory;
-import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Observed;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -29,16 +27,8 @@ public record AbandonedWal(MemberName holder, Lsn from, Lsn to, long atNanos) {
 
     private static final AlarmCode WAL_ABANDONED = AlarmCode.warning("wal_abandoned");
 
-    /// Also records the loss in the log and the journal, which outlast the alarm.
-    static AbandonedWal of(DecisionContext d, Contender holder, Lsn mine) {
-        AbandonedWal wal = new AbandonedWal(holder.name(), mine, holder.position(), d.seen.now());
-        d.warn("giving up " + wal.text());
-        return wal;
-    }
-
     /// Returns the alarm of the new primary; null if its election has abandoned no WAL.
-    public static @Nullable Problem problem(Observation seen, Memory memory) {
-        AbandonedWal wal = memory.election().abandoned();
+    public static @Nullable Problem problem(Observed seen, @Nullable AbandonedWal wal) {
         return wal != null
                         && seen.postgres() instanceof LocalPostgres.Primary
                         && seen.now() - wal.atNanos < REPORTED_FOR.toNanos()
@@ -50,7 +40,7 @@ public record AbandonedWal(MemberName holder, Lsn from, Lsn to, long atNanos) {
                 : null;
     }
 
-    private String text() {
+    public String text() {
         return "%s bytes of WAL, from %s to %s, that %s had, because that member did not become ready in time"
                 .formatted(to.minus(from), from, to, holder);
     }

@@ -3,11 +3,10 @@ package io.tamada.ha.policy.election;
 import io.tamada.ha.health.Objection;
 import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.health.internal.Eligibility;
-import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
-import io.tamada.ha.policy.lease.Votes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -28,25 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// 2. The [Ranking] orders the rest. The best win, and the DCS grants the lease to one of them.
 /// 3. A [Veto] is the only reason why nobody wins.
 public final class Ballot {
-
-    /// The circumstances of an election.
-    ///
-    /// @param overdue whether it has lasted one ttl, which ends every preference
-    /// @param abandonsWal whether the longer wait for a member that is far ahead has ended too
-    /// @param lastLeader the last holder of the leader key; null if unknown
-    /// @param request the switchover or failover that is due; null for none
-    public record Race(
-            boolean overdue,
-            boolean abandonsWal,
-            @Nullable MemberName lastLeader,
-            @Nullable FailoverRequest request) {
-
-        /// Creates a race in which no wait has ended, or every wait has.
-        public Race(
-                boolean over, @Nullable MemberName lastLeader, @Nullable FailoverRequest request) {
-            this(over, over, lastLeader, request);
-        }
-    }
 
     /// The outcome of a ballot.
     public sealed interface Result {}
@@ -78,7 +58,8 @@ public final class Ballot {
                             .filter(o -> !waived.contains(o.reason()))
                             .filter(o ->
                                     o.reason() != Reason.NOT_IN_FAILSAFE
-                                            || !joinsUnlisted(name, answers))
+                                            || !FailsafeMembers.joinsUnlisted(
+                                                    rules, name, race.overdue(), answers))
                             .toList();
             objections.put(name, found);
             if (answer instanceof Answered a) {
@@ -114,22 +95,6 @@ public final class Ballot {
             Set<Reason> waived) {
         return new Ballot(
                 rules, members, answers, waived, new Race(false, rules.view().leaderName(), null));
-    }
-
-    /// A member outside the failsafe list cannot know whether a primary runs by consent. If it [may
-    /// be needed][#mayNeedUnlisted], it joins once the listed members have had one ttl, if all of
-    /// them respond as standbys.
-    private boolean joinsUnlisted(MemberName name, Function<MemberName, PeerAnswer> answers) {
-        return race.overdue()
-                && mayNeedUnlisted(rules, name)
-                && Votes.allOthersFollow(rules.view(), name, answers);
-    }
-
-    /// Whether a member outside the failsafe list may be the only candidate: `/sync` names it, or
-    /// it alone may have followed the source of a standby cluster to a later timeline.
-    static boolean mayNeedUnlisted(Eligibility rules, MemberName name) {
-        return rules.settings().isStandbyCluster()
-                || (rules.isSynchronous() && rules.view().sync().value().includes(name));
     }
 
     /// Returns what speaks against a member, apart from votes; empty for a candidate.
@@ -245,7 +210,7 @@ public final class Ballot {
                             .formatted(best.name(), best.objections().getFirst().sentence()));
         }
         return all.stream()
-                .map(holder -> Veto.of(rules, holder, best))
+                .map(holder -> vetoOfWal(rules, holder, best))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
@@ -286,5 +251,58 @@ public final class Ballot {
 
     private static List<MemberName> names(List<Contender> some) {
         return some.stream().map(Contender::name).toList();
+    }
+
+    /// Returns the veto that the WAL of one member holds against a candidate; null for none.
+    private static @Nullable Blocked vetoOfWal(
+            Eligibility rules, Contender holder, Contender candidate) {
+        if (!holder.wal().isLaterThan(candidate.wal()) || holder.has(Reason.OTHER_PROMOTION)) {
+            return null;
+        }
+        int timeline = holder.wal().timeline();
+        boolean farAhead =
+                holder.position().minus(candidate.position())
+                        > rules.settings().maximumLagOnFailover();
+        if (farAhead && showsUnpublishedCommits(rules, holder)) {
+            return new Blocked(
+                    Veto.UNPUBLISHED_COMMITS,
+                    "%s is ahead by more than maximum_lag_on_failover, at %s of timeline %s"
+                            .formatted(holder.name(), holder.position(), timeline));
+        }
+        boolean losesTooMuch =
+                farAhead
+                        || rules.settings().replication().isSynchronous()
+                        || holder.wal().relationTo(candidate.wal()).isDiverged();
+        return losesTooMuch && showsOutdatedDcs(rules, holder)
+                ? new Blocked(
+                        Veto.UNKNOWN_TIMELINE,
+                        "%s is on timeline %s, and %s on timeline %s; the DCS may be older than the data"
+                                .formatted(
+                                        holder.name(),
+                                        timeline,
+                                        candidate.name(),
+                                        candidate.wal().timeline()))
+                : null;
+    }
+
+    /// The published position says nothing about the lag behind a leader that has only reserved its
+    /// timeline. Waiting makes sense only if that leader could win when it returns.
+    private static boolean showsUnpublishedCommits(Eligibility rules, Contender holder) {
+        ClusterStatus.Reservation last = rules.view().status().reservation();
+        return !rules.isSynchronous()
+                && last != null
+                && last.timeline().value() == holder.wal().timeline()
+                && !last.member().equals(holder.name())
+                && !rules.isOutOfFailsafe(last.member());
+    }
+
+    /// A member that was promoted without the lease proves nothing. One without a lineage does not
+    /// say whether that is why it cannot be promoted.
+    private static boolean showsOutdatedDcs(Eligibility rules, Contender holder) {
+        Answered a = holder.answer();
+        return !Timelines.isAnnounced(rules.view(), holder.wal().timeline())
+                && !a.hasDiverged()
+                && (a.lineage().isKnown() || !a.watchdogFailed())
+                && (rules.isSynchronous() || !holder.has(Reason.NOFAILOVER));
     }
 }

@@ -13,8 +13,8 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.PeerAnswer.Silent;
 import io.tamada.ha.model.PromotionObstacle;
-import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.lease.FailsafeListRules;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.policy.Knowledge;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the members of a [Ballot], and what they have reported in this HA cycle.
@@ -31,16 +32,16 @@ public final class Candidates {
 
     /// Returns all other members that have a REST API URL: current members, members at the time of
     /// the last leader, and failsafe members.
-    public static Map<MemberName, Peer> allKnownPeers(DecisionContext d, ClusterView view) {
+    public static Map<MemberName, Peer> allKnownPeers(Knowledge k, ClusterView view) {
         Map<MemberName, Peer> peers = new TreeMap<>();
         FailsafeList list = view.failsafe().value();
         list.members().forEach((name, url) -> peers.put(name, new Peer(name, url)));
-        ClusterView before = d.memory.cluster.lastHealthy();
+        ClusterView before = k.memory().cluster().lastHealthy();
         if (before != null) {
-            peers.putAll(members(d.me(), before));
+            peers.putAll(members(k.me(), before));
         }
-        peers.putAll(members(d.me(), view));
-        peers.remove(d.me());
+        peers.putAll(members(k.me(), view));
+        peers.remove(k.me());
         return peers;
     }
 
@@ -63,41 +64,41 @@ public final class Candidates {
         return list.members().entrySet().stream()
                 .filter(e ->
                         !e.getKey().equals(candidate)
-                                && !FailsafeListRules.hasStopped(list, e.getKey()))
+                                && !FailsafeMembers.hasStopped(list, e.getKey()))
                 .map(e -> current.getOrDefault(e.getKey(), new Peer(e.getKey(), e.getValue())))
                 .toList();
     }
 
-    static Eligibility eligibility(DecisionContext d, ClusterView view) {
-        return Eligibility.of(view, d.seen.settings());
+    static Eligibility eligibility(Knowledge k, ClusterView view) {
+        return Eligibility.of(view, k.seen().settings());
     }
 
-    public static boolean syncActive(DecisionContext d, ClusterView view) {
-        return eligibility(d, view).isSynchronous();
+    public static boolean syncActive(Knowledge k, ClusterView view) {
+        return eligibility(k, view).isSynchronous();
     }
 
-    public static boolean quorumActive(DecisionContext d, ClusterView view) {
-        return eligibility(d, view).needsQuorum();
+    public static boolean quorumActive(Knowledge k, ClusterView view) {
+        return eligibility(k, view).needsQuorum();
     }
 
     /// Returns what a member has reported. The local member reports what it would tell a peer. A
     /// peer without a member key cannot write to the DCS, whether or not it says so.
-    public static PeerAnswer answerOf(DecisionContext d, MemberName name) {
-        if (name.equals(d.me()) && d.seen.postgres() instanceof LocalPostgres.Standby own) {
-            Set<PromotionObstacle> obstacles = d.obstacles();
+    public static PeerAnswer answerOf(Knowledge k, MemberName name) {
+        if (name.equals(k.me()) && k.seen().postgres() instanceof LocalPostgres.Standby own) {
+            Set<PromotionObstacle> obstacles = Obstacles.of(k.seen(), k.memory());
             return new Answered(
                     true,
                     own.position(),
                     own.timeline(),
-                    d.tags(),
+                    k.tags(),
                     Obstacles.exclude(obstacles),
                     null,
                     own.isReplayingOwn(),
-                    d.seen.data().lineage(),
+                    k.seen().data().lineage(),
                     obstacles);
         }
-        PeerAnswer answer = d.answerOf(name);
-        if (answer instanceof Answered a && d.seen.viewOrEmpty().member(name) == null) {
+        PeerAnswer answer = k.answerOf(name);
+        if (answer instanceof Answered a && k.seen().viewOrEmpty().member(name) == null) {
             Set<PromotionObstacle> obstacles = EnumSet.of(PromotionObstacle.DCS_UNREACHABLE);
             obstacles.addAll(a.obstacles());
             return new Answered(
@@ -118,23 +119,33 @@ public final class Candidates {
     ///
     /// @param atLeast the required position; null to apply the lag limit relative to `mine`
     public static Ballot successors(
-            DecisionContext d,
+            Knowledge k,
             ClusterView view,
             Collection<Peer> peers,
             Lsn mine,
             @Nullable Lsn atLeast) {
         Lsn position = atLeast == null ? mine : atLeast;
-        long lag = atLeast == null ? d.seen.settings().maximumLagOnFailover() : 0;
+        long lag = atLeast == null ? k.seen().settings().maximumLagOnFailover() : 0;
         // The timeline of this primary may not be published yet.
         int own =
-                d.seen.postgres() instanceof LocalPostgres.Primary p
+                k.seen().postgres() instanceof LocalPostgres.Primary p
                         ? Timelines.number(p.timeline())
                         : 0;
         // The caller has chosen the peers by `/sync`, and knows whether a stream is needed.
         return Ballot.succession(
-                eligibility(d, view).toReplace(position, lag, own, d.seen.data().lineage()),
+                eligibility(k, view).toReplace(position, lag, own, k.seen().data().lineage()),
                 peers.stream().map(Peer::name).toList(),
-                name -> answerOf(d, name),
+                name -> answerOf(k, name),
                 Set.of(Reason.NO_WAL, Reason.NOT_SYNCHRONOUS));
+    }
+
+    /// Returns all other members in the key.
+    public static Set<MemberName> othersInSyncKey(MemberName me, SyncState key) {
+        Set<MemberName> others = new TreeSet<>(key.standbys());
+        if (key.leader() != null) {
+            others.add(key.leader());
+        }
+        others.removeIf(me::sameStandby);
+        return others;
     }
 }

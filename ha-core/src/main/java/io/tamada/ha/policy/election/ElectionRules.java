@@ -1,10 +1,10 @@
 package io.tamada.ha.policy.election;
 
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SystemId;
@@ -12,17 +12,14 @@ import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.agent.AgentState;
-import io.tamada.ha.policy.agent.RequestState;
 import io.tamada.ha.policy.leader.SwitchoverRules;
-import io.tamada.ha.policy.lease.LeaseState;
+import io.tamada.ha.policy.lease.Demotion;
 import io.tamada.ha.policy.lease.VanishedLease;
 import io.tamada.ha.policy.lease.Votes;
-import io.tamada.ha.policy.recovery.ConnectionRules;
-import io.tamada.ha.policy.recovery.StorageRules;
+import io.tamada.ha.policy.recovery.Connections;
+import io.tamada.ha.policy.recovery.StorageFaults;
 import io.tamada.ha.policy.standby.StandbyState;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -30,19 +27,17 @@ import org.jspecify.annotations.Nullable;
 public record ElectionRules(DecisionContext d, ClusterView stored) {
 
     /// The polling interval while another member is expected to take over.
-    static final Duration SOON = Duration.ofMillis(500);
-
-    /// The minimum allowance for clock skew between members, however short `loop_wait` is.
-    private static final Duration CLOCKS_DIFFER = Duration.ofSeconds(10);
+    private static final Duration SOON = Duration.ofMillis(500);
 
     public Decision decide() {
-        ElectionState.racesSince(d, d.since(d.memory.election.sinceNanos(), true));
+        d.memory.election =
+                d.memory.election.racesSince(d.seen.since(d.memory.election.sinceNanos(), true));
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary _ -> primary();
             case LocalPostgres.Unresponsive u
                     when u.wasPrimary()
                             && u.control() != null
-                            && ConnectionRules.mayBeServing(d.seen) ->
+                            && Connections.mayBeServing(d.seen) ->
                     primary();
             case LocalPostgres.Standby standby -> standby(standby);
             case LocalPostgres.Starting _, LocalPostgres.Stopping _, LocalPostgres.Unresponsive _ ->
@@ -55,7 +50,7 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
     /// there is no leader.
     private Decision notReady() {
         return d.permits(Rule.FENCE_WITHOUT_LEASE) && d.seen.postgres().mayAcceptWrites()
-                ? d.fence(Rule.FENCE_WITHOUT_LEASE)
+                ? Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE)
                 : d.holdFor(SOON, Rule.NOT_READY_FOR_RACE);
     }
 
@@ -64,10 +59,10 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
     private Decision primary() {
         int timeline = Timelines.number(d.seen.postgres().timeline());
         if (d.permits(Rule.FENCE_OLD_TIMELINE) && timeline < stored.timeline()) {
-            return d.fence(Rule.FENCE_OLD_TIMELINE, timeline, stored.timeline());
+            return Demotion.fence(d, Rule.FENCE_OLD_TIMELINE, timeline, stored.timeline());
         }
         if (d.permits(Rule.FENCE_UNAUTHORIZED_PRIMARY) && Origins.isUnauthorized(d.seen)) {
-            return d.fence(Rule.FENCE_UNAUTHORIZED_PRIMARY);
+            return Demotion.fence(d, Rule.FENCE_UNAUTHORIZED_PRIMARY);
         }
         SystemId cluster = stored.systemId();
         boolean foreign = cluster != null && !cluster.equals(d.seen.postgres().systemId());
@@ -76,21 +71,21 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
                         ? Votes.forLease(d, stored, Rule.RETAKE_LEASE)
                         : null;
         if (lease != null) {
-            LeaseState.takes(d);
+            d.memory.lease = d.memory.lease.takes(d.seen);
             return lease;
         }
         if (!d.permits(Rule.FENCE_WITHOUT_LEASE)) {
             return d.hold(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE);
         }
         Decision again = foreign ? null : VanishedLease.tryAgain(d);
-        return again != null ? again : d.fence(Rule.FENCE_WITHOUT_LEASE);
+        return again != null ? again : Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE);
     }
 
     // ---- standby
 
     private Decision standby(LocalPostgres.Standby standby) {
         ClusterView view = OutdatedDcs.trusted(d, stored);
-        FailoverRequest request = dueRequest(view, d);
+        FailoverRequest request = FailoverRequests.dueRequest(d, view);
         return d.first(
                 () -> outOfRace(view, request),
                 () -> VanishedLease.await(d, view, request),
@@ -110,7 +105,7 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
             return promised;
         }
         if (d.paused()) {
-            boolean mayLead = iAmAskedFor || handedOver(d, view, request);
+            boolean mayLead = iAmAskedFor || FailoverRequests.handedOver(d, view, request);
             return mayLead && !d.seen.me().tags().noFailover()
                     ? null
                     : d.hold(Rule.NO_RACE_IN_PAUSE);
@@ -121,10 +116,10 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         if (!d.seen.watchdogHealthy()) {
             return d.hold(Rule.NO_RACE_WITHOUT_WATCHDOG);
         }
-        if (ConnectionRules.refusesClients(d.seen)) {
+        if (Connections.refusesClients(d.seen)) {
             return d.holdFor(SOON, Rule.NO_RACE_WHILE_HUNG);
         }
-        StorageFault storage = StorageRules.fault(d);
+        StorageFault storage = StorageFaults.certain(d.seen);
         if (storage != null) {
             return d.hold(Rule.NO_RACE_WITHOUT_STORAGE, storage.problem());
         }
@@ -146,26 +141,26 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
     /// be the only candidate, so it races once the listed members have had one ttl, if all of them
     /// respond as standbys.
     private @Nullable Decision unlisted(ClusterView view) {
-        if (!Candidates.eligibility(d, view).isOutOfFailsafe(d.me())) {
+        Eligibility rules = Candidates.eligibility(d, view);
+        if (!rules.isOutOfFailsafe(d.me())) {
             return null;
         }
-        if (!Ballot.mayNeedUnlisted(Candidates.eligibility(d, view), d.me())
-                || !d.raceLasts(d.ttl())) {
-            return d.hold(Rule.NOT_IN_FAILSAFE);
-        }
+        boolean overdue = d.raceLasts(d.ttl());
         return d.firstIfAny(
                 () ->
-                        d.askMissing(
-                                Rule.ASK_FAILSAFE_MEMBERS, Candidates.failsafePeers(view, d.me())),
-                () -> Votes.allOthersFollow(d, view) ? null : d.hold(Rule.NOT_IN_FAILSAFE));
-    }
-
-    /// Whether this member is the former leader and the requested successor has not taken over. In
-    /// maintenance mode it is the only other eligible member, because it would still be the leader
-    /// without that request.
-    static boolean handedOver(
-            DecisionContext d, ClusterView view, @Nullable FailoverRequest request) {
-        return request != null && d.me().equals(formerLeader(d, view));
+                        FailsafeMembers.mayJoinUnlisted(rules, d.me(), overdue)
+                                ? d.askMissing(
+                                        Rule.ASK_FAILSAFE_MEMBERS,
+                                        Candidates.failsafePeers(view, d.me()))
+                                : null,
+                () ->
+                        FailsafeMembers.joinsUnlisted(
+                                        rules,
+                                        d.me(),
+                                        overdue,
+                                        name -> Candidates.answerOf(d, name))
+                                ? null
+                                : d.hold(Rule.NOT_IN_FAILSAFE));
     }
 
     /// Failsafe consent is lost when the agent restarts. For one ttl after startup it is therefore
@@ -176,7 +171,7 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         if (d.seen.settings().failsafe() == FailsafeMode.OFF
                 || view.failsafe().value().isEmpty()
                 || view.failsafe().value().needsVotes()
-                || AgentState.hasRunForTtl(d)) {
+                || d.memory.agent.hasRunForTtl(d.seen)) {
             return null;
         }
         Collection<Peer> peers = Candidates.allKnownPeers(d, view).values();
@@ -217,35 +212,6 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
 
     // ---- requested switchover or failover
 
-    /// Returns the request if it is due. A request scheduled for later does not affect an unplanned
-    /// race.
-    public static @Nullable FailoverRequest dueRequest(ClusterView view, DecisionContext d) {
-        if (view.failover() == null) {
-            return null;
-        }
-        FailoverRequest request = view.failover().value();
-        if (request instanceof FailoverRequest.Switchover(_, _, FailoverRequest.Schedule at, _)
-                && at != null
-                && (d.paused() || at.instant() == null || isForLater(d, at.instant()))) {
-            return null;
-        }
-        return request;
-    }
-
-    /// A request has one ttl without a leader. An operator may make it long after the race began.
-    static boolean requestHasHadItsTurn(DecisionContext d) {
-        RequestState.Pending pending = d.memory.requests.pending();
-        return d.raceLasts(d.ttl())
-                && (pending == null || d.hasElapsed(pending.sinceNanos(), d.ttl()));
-    }
-
-    /// Patroni and earlier releases leave the time in a request that they carry out, and their
-    /// clock may be ahead of the local one.
-    private static boolean isForLater(DecisionContext d, Instant due) {
-        boolean longTurns = d.loopWait().compareTo(CLOCKS_DIFFER) > 0;
-        return due.isAfter(d.seen.wall().plus(longTurns ? d.loopWait() : CLOCKS_DIFFER));
-    }
-
     /// Clears a current or scheduled request for this member if it could not take over for a whole
     /// ttl. Patroni members would otherwise wait for it indefinitely.
     private @Nullable Decision giveUpRequest(ClusterView view) {
@@ -253,17 +219,9 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         return key != null
                         && d.me().equals(key.value().target())
                         && !d.paused()
-                        && requestHasHadItsTurn(d)
+                        && FailoverRequests.requestHasHadItsTurn(d)
                         && d.notYet(Rule.CLEAR_REQUEST)
                 ? SwitchoverRules.clear(d, key, "this member cannot be promoted")
                 : null;
-    }
-
-    static @Nullable MemberName formerLeader(DecisionContext d, ClusterView view) {
-        if (Candidates.syncActive(d, view)) {
-            return view.sync().value().leader();
-        }
-        ClusterView before = d.memory.cluster.lastHealthy();
-        return before == null ? null : before.leaderName();
     }
 }

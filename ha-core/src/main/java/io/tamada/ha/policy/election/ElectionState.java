@@ -2,7 +2,7 @@ package io.tamada.ha.policy.election;
 
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Revision;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observed;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import org.jspecify.annotations.Nullable;
@@ -32,128 +32,72 @@ public record ElectionState(
         return now < noRaceUntilNanos;
     }
 
-    public static void beginCycle(DecisionContext d) {
-        if (d.seen.postgres() instanceof LocalPostgres.Primary) {
-            positionIsFinal(d, null);
+    public ElectionState beginCycle(Observed seen) {
+        ElectionState next = this;
+        if (seen.postgres() instanceof LocalPostgres.Primary) {
+            next = next.positionIsFinal(null);
         }
-        if (!d.seen.viewOrEmpty().isLeaderless()) {
-            racesSince(d, null);
+        if (!seen.viewOrEmpty().isLeaderless()) {
+            next = next.racesSince(null);
         }
-        if (d.seen.lease() == null) {
-            winsAfter(d, null);
-        }
+        return seen.lease() == null ? next.winsAfter(null) : next;
     }
 
-    public static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {
-        if (task instanceof PostgresTask.Promote
-                && result instanceof TaskResult.Failed(_, boolean retry)
-                && !retry) {
-            staysOut(d, true);
-        }
+    public ElectionState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
+        return task instanceof PostgresTask.Promote
+                        && result instanceof TaskResult.Failed(_, boolean retry)
+                        && !retry
+                ? staysOut(seen, true)
+                : this;
     }
 
-    public static void racesSince(DecisionContext d, @Nullable Long nanos) {
-        ElectionState s = d.memory.election;
-        d.memory.election =
-                new ElectionState(
-                        nanos,
-                        s.generation,
-                        s.wonRequest,
-                        s.wonAfter,
-                        s.noRaceUntilNanos,
-                        s.gaveWayNanos,
-                        s.abandoned);
+    public ElectionState racesSince(@Nullable Long nanos) {
+        return new ElectionState(
+                nanos, generation, wonRequest, wonAfter, noRaceUntilNanos, gaveWayNanos, abandoned);
     }
 
-    public static void positionIsFinal(DecisionContext d, @Nullable String after) {
-        ElectionState s = d.memory.election;
-        d.memory.election =
-                new ElectionState(
-                        s.sinceNanos,
-                        after,
-                        s.wonRequest,
-                        s.wonAfter,
-                        s.noRaceUntilNanos,
-                        s.gaveWayNanos,
-                        s.abandoned);
+    public ElectionState positionIsFinal(@Nullable String after) {
+        return new ElectionState(
+                sinceNanos, after, wonRequest, wonAfter, noRaceUntilNanos, gaveWayNanos, abandoned);
     }
 
-    public static void winsUnder(DecisionContext d, @Nullable Revision request) {
-        ElectionState s = d.memory.election;
-        d.memory.election =
-                new ElectionState(
-                        s.sinceNanos,
-                        s.generation,
-                        request,
-                        s.wonAfter,
-                        s.noRaceUntilNanos,
-                        s.gaveWayNanos,
-                        s.abandoned);
+    public ElectionState winsUnder(@Nullable Revision request) {
+        return new ElectionState(
+                sinceNanos,
+                generation,
+                request,
+                wonAfter,
+                noRaceUntilNanos,
+                gaveWayNanos,
+                abandoned);
     }
 
-    static void winsAfter(DecisionContext d, @Nullable LeaderTraces traces) {
-        ElectionState s = d.memory.election;
-        d.memory.election =
-                new ElectionState(
-                        s.sinceNanos,
-                        s.generation,
-                        s.wonRequest,
-                        traces,
-                        s.noRaceUntilNanos,
-                        s.gaveWayNanos,
-                        s.abandoned);
+    public ElectionState winsAfter(@Nullable LeaderTraces traces) {
+        return new ElectionState(
+                sinceNanos,
+                generation,
+                wonRequest,
+                traces,
+                noRaceUntilNanos,
+                gaveWayNanos,
+                abandoned);
     }
 
-    static void abandons(DecisionContext d, @Nullable AbandonedWal wal) {
-        ElectionState s = d.memory.election;
-        d.memory.election =
-                new ElectionState(
-                        s.sinceNanos,
-                        s.generation,
-                        s.wonRequest,
-                        s.wonAfter,
-                        s.noRaceUntilNanos,
-                        s.gaveWayNanos,
-                        wal);
-    }
-
-    /// Whether another member has led between the race and the grant of the lease. Only the first
-    /// view after the grant is compared, because this member then changes the keys itself.
-    public static boolean wasOvertaken(DecisionContext d) {
-        LeaderTraces before = d.memory.election.wonAfter;
-        if (before != null && !before.equals(LeaderTraces.of(d.storedView()))) {
-            return true;
-        }
-        winsAfter(d, null);
-        return false;
+    public ElectionState abandons(@Nullable AbandonedWal wal) {
+        return new ElectionState(
+                sinceNanos, generation, wonRequest, wonAfter, noRaceUntilNanos, gaveWayNanos, wal);
     }
 
     /// Begins or cancels a back-off of one ttl.
-    public static void staysOut(DecisionContext d, boolean out) {
-        ElectionState s = d.memory.election;
-        long until = out ? d.seen.now() + d.ttl().toNanos() : 0;
-        d.memory.election =
-                new ElectionState(
-                        s.sinceNanos,
-                        s.generation,
-                        s.wonRequest,
-                        s.wonAfter,
-                        until,
-                        s.gaveWayNanos,
-                        s.abandoned);
+    public ElectionState staysOut(Observed seen, boolean out) {
+        long until = out ? seen.now() + seen.ttl().toNanos() : 0;
+        return new ElectionState(
+                sinceNanos, generation, wonRequest, wonAfter, until, gaveWayNanos, abandoned);
     }
 
-    public static void givesWay(DecisionContext d) {
-        ElectionState s = d.memory.election;
-        d.memory.election =
-                new ElectionState(
-                        s.sinceNanos,
-                        s.generation,
-                        s.wonRequest,
-                        s.wonAfter,
-                        0,
-                        d.seen.now(),
-                        s.abandoned);
-        staysOut(d, true);
+    public ElectionState givesWay(Observed seen) {
+        return new ElectionState(
+                        sinceNanos, generation, wonRequest, wonAfter, 0, seen.now(), abandoned)
+                .staysOut(seen, true);
     }
 }

@@ -1,6 +1,11 @@
 package io.tamada.ha.policy.election;
 
+import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.policy.Observed;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -41,5 +46,36 @@ public record Heartbeat(
         return vanishedNanos != null
                 ? this
                 : new Heartbeat(holder, session, renewal, ttl, firstSeenNanos, lastSeenNanos, now);
+    }
+
+    /// Whether renewals are published. If each member measures the ttl itself, no lease can end
+    /// early.
+    public static boolean isPublished(Observed seen) {
+        return seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE;
+    }
+
+    static @Nullable Heartbeat next(@Nullable Heartbeat last, Observed seen, ClusterView view) {
+        long now = seen.now();
+        MemberName holder = view.isLeaderless() && last != null ? last.holder() : view.leaderName();
+        if (holder == null || holder.equals(seen.name())) {
+            return null;
+        }
+        MemberStatus member = view.member(holder);
+        Heartbeat known = last != null && last.holder().equals(holder) ? last : null;
+        if (member != null) {
+            String renewal = member.leaseRenewal();
+            if (renewal == null) {
+                return null;
+            }
+            if (known == null || !known.renewal().equals(renewal)) {
+                known = new Heartbeat(holder, null, renewal, member.leaseTtl(), now, now, null);
+            }
+        }
+        if (known == null) {
+            return null;
+        }
+        return view.leader() instanceof LeaderKey.HeldBy key
+                ? known.held(key.session(), now)
+                : known.vanished(now);
     }
 }

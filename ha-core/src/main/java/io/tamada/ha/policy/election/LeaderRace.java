@@ -1,7 +1,5 @@
 package io.tamada.ha.policy.election;
 
-import static io.tamada.ha.policy.election.ElectionRules.SOON;
-
 import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
@@ -21,7 +19,6 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.leader.Handover;
 import io.tamada.ha.policy.leader.SuccessionRules;
-import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.lease.Votes;
 import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.port.PostgresOrder;
@@ -46,6 +43,8 @@ record LeaderRace(
         LocalPostgres.Standby standby,
         @Nullable FailoverRequest request) {
     /// The polling interval while WAL positions are about to become final.
+    private static final Duration SOON = Duration.ofMillis(500);
+
     private static final Duration VERY_SOON = Duration.ofMillis(50);
 
     private static final Duration AT_ONCE = Duration.ofMillis(1);
@@ -71,7 +70,7 @@ record LeaderRace(
             return revoked;
         }
         if (Handover.isIncomplete(d, view, request, standby.position())
-                && !ElectionRules.handedOver(d, view, request)
+                && !FailoverRequests.handedOver(d, view, request)
                 && !d.raceLasts(d.ttl())) {
             return notBest("the last WAL of the former leader is missing");
         }
@@ -81,7 +80,7 @@ record LeaderRace(
         String unfit = unfit();
         return unfit != null
                 ? notBest(unfit)
-                : race(racePeers(), ElectionRules.formerLeader(d, view));
+                : race(racePeers(), FailoverRequests.formerLeader(d, view));
     }
 
     /// Stops the WAL receiver before positions are compared, so that the local position is final.
@@ -102,7 +101,7 @@ record LeaderRace(
         if (standby.isStreaming() && !waitedEnough) {
             return d.holdFor(VERY_SOON, Rule.RECEIVER_STOPS);
         }
-        ElectionState.positionIsFinal(d, generation);
+        d.memory.election = d.memory.election.positionIsFinal(generation);
         // End the cycle here, so that the position is published as final before peers request it.
         return d.holdFor(AT_ONCE, Rule.POSITION_IS_FINAL);
     }
@@ -124,7 +123,7 @@ record LeaderRace(
                         ? leader
                         : null;
         Decision waiting =
-                ElectionRules.requestHasHadItsTurn(d)
+                FailoverRequests.requestHasHadItsTurn(d)
                         ? null
                         : target != null ? waitForCandidate(target) : waitForSite(from);
         if (waiting != null) {
@@ -217,7 +216,7 @@ record LeaderRace(
         Lsn atLeast = d.standbyCluster() ? null : view.status().optime();
         return switch (SuccessionRules.ask(d, view, null, sickCandidate, false, mine, atLeast)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ when !ElectionRules.requestHasHadItsTurn(d) ->
+            case SuccessionRules.Answer.Yes _ when !FailoverRequests.requestHasHadItsTurn(d) ->
                     d.holdFor(SOON, Rule.OTHERS_GO_FIRST);
             case SuccessionRules.Answer.Yes _, SuccessionRules.Answer.No _ -> null;
         };
@@ -292,7 +291,7 @@ record LeaderRace(
                 Candidates.eligibility(d, view),
                 Stream.concat(Stream.of(d.me()), peers.stream().map(Peer::name)).toList(),
                 name -> Candidates.answerOf(d, name),
-                new Ballot.Race(overdue, hasWaited(AbandonedWal.WAIT_MIN), lastLeader, request));
+                new Race(overdue, hasWaited(AbandonedWal.WAIT_MIN), lastLeader, request));
     }
 
     /// Returns what speaks against this member, whatever the peers report; null for nothing. The
@@ -382,21 +381,23 @@ record LeaderRace(
         if (question != null) {
             return question;
         }
-        ElectionState.winsUnder(d, view.failover() == null ? null : view.failover().revision());
+        d.memory.election =
+                d.memory.election.winsUnder(
+                        view.failover() == null ? null : view.failover().revision());
         recordFacts();
         Decision lease = Votes.forLease(d, d.storedView(), Rule.WIN_RACE);
         if (lease instanceof Decision.Coordinate) {
-            LeaseState.trust(d);
-            ElectionState.winsAfter(d, LeaderTraces.of(d.storedView()));
-            ElectionState.abandons(
-                    d, farAhead == null ? null : AbandonedWal.of(d, farAhead, standby.position()));
+            d.memory.lease = d.memory.lease.trust(d.seen);
+            d.memory.election = d.memory.election.winsAfter(LeaderTraces.of(d.storedView()));
+            d.memory.election =
+                    d.memory.election.abandons(farAhead == null ? null : abandon(farAhead));
         }
         return lease == null ? Votes.tooFew(d, d.storedView()) : lease;
     }
 
     private void recordFacts() {
-        MemberName former = ElectionRules.formerLeader(d, view);
-        FailoverRequest due = ElectionRules.dueRequest(view, d);
+        MemberName former = FailoverRequests.formerLeader(d, view);
+        FailoverRequest due = FailoverRequests.dueRequest(d, view);
         // A request that an earlier winner has not cleared is not the cause of this election.
         if (due instanceof FailoverRequest.Switchover(MemberName from, _, _, _)
                 && (former == null || former.equals(from))) {
@@ -415,5 +416,13 @@ record LeaderRace(
 
     private Decision notBest(String reason) {
         return d.holdFor(SOON, Rule.NOT_THE_HEALTHIEST, reason);
+    }
+
+    private AbandonedWal abandon(Contender holder) {
+        var wal =
+                new AbandonedWal(
+                        holder.name(), standby.position(), holder.position(), d.seen.now());
+        d.warn("giving up " + wal.text());
+        return wal;
     }
 }

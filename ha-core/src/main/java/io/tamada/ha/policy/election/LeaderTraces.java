@@ -19,7 +19,7 @@ public record LeaderTraces(
         int timeline,
         @Nullable Lsn optime) {
 
-    static LeaderTraces of(ClusterView view) {
+    public static LeaderTraces of(ClusterView view) {
         return new LeaderTraces(
                 view.status().reservation(),
                 view.sync().value(),

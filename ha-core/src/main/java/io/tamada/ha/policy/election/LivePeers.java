@@ -6,7 +6,8 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PostgresState;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Durations;
+import io.tamada.ha.policy.Knowledge;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
@@ -27,8 +28,8 @@ public final class LivePeers {
 
     private LivePeers() {}
 
-    public static Duration limit(DecisionContext d) {
-        return DecisionContext.shorter(WAIT_MAX, d.retryTimeout());
+    public static Duration limit(Knowledge k) {
+        return Durations.shorter(WAIT_MAX, k.retryTimeout());
     }
 
     /// Returns the members that the best responding candidate still waits for. In synchronous mode
@@ -36,21 +37,21 @@ public final class LivePeers {
     ///
     /// @param rivals members on a timeline that the DCS does not know; they are given time to start
     static Set<MemberName> awaitedInRace(
-            DecisionContext d,
+            Knowledge k,
             ClusterView view,
             Collection<Peer> peers,
             @Nullable MemberName formerLeader,
             Set<MemberName> rivals) {
         Set<MemberName> awaited = new TreeSet<>();
-        if (!d.raceLasts(d.startTimeout())) {
+        if (!k.raceLasts(k.startTimeout())) {
             peers.stream()
                     .map(Peer::name)
-                    .filter(name -> rivals.contains(name) && !hasShownAllWal(d, name))
+                    .filter(name -> rivals.contains(name) && !hasShownAllWal(k, name))
                     .forEach(awaited::add);
         }
-        boolean safe = Candidates.syncActive(d, view) && !d.memory.lease.isDoubted();
-        if (!safe && !d.raceLasts(limit(d))) {
-            unanswered(d, view, peers)
+        boolean safe = Candidates.syncActive(k, view) && !k.memory().lease().isDoubted();
+        if (!safe && !k.raceLasts(limit(k))) {
+            unanswered(k, view, peers)
                     .filter(m -> m.knownState().filter(ABOUT_TO_ANSWER::contains).isPresent())
                     .map(MemberStatus::name)
                     .filter(name -> !name.equals(formerLeader))
@@ -61,16 +62,16 @@ public final class LivePeers {
 
     /// A standby that has just started reports less WAL than it has. One tagged `nofailover` may be
     /// a delayed standby, which would never catch up.
-    static boolean hasShownAllWal(DecisionContext d, MemberName name) {
-        return d.answerOf(name) instanceof PeerAnswer.Answered a
+    static boolean hasShownAllWal(Knowledge k, MemberName name) {
+        return k.answerOf(name) instanceof PeerAnswer.Answered a
                 && (!a.replaying() || a.tags().noFailover());
     }
 
     /// Returns the keys of the peers that did not respond.
     public static Stream<MemberStatus> unanswered(
-            DecisionContext d, ClusterView view, Collection<Peer> peers) {
+            Knowledge k, ClusterView view, Collection<Peer> peers) {
         return peers.stream()
-                .filter(peer -> !(d.answerOf(peer.name()) instanceof PeerAnswer.Answered))
+                .filter(peer -> !(k.answerOf(peer.name()) instanceof PeerAnswer.Answered))
                 .flatMap(peer -> Stream.ofNullable(view.member(peer.name())));
     }
 }

@@ -6,7 +6,7 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Knowledge;
 import io.tamada.ha.policy.standby.CopiedData;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,8 +26,8 @@ public final class LosslessEnds {
     /// Returns what holds once this standby is promoted.
     ///
     /// @param end the end of its WAL
-    static Map<Timeline, Lsn> withPromotion(
-            DecisionContext d, ClusterView view, Timeline own, Lsn end) {
+    public static Map<Timeline, Lsn> withPromotion(
+            Knowledge k, ClusterView view, Timeline own, Lsn end) {
         Map<Timeline, Lsn> ends = new HashMap<>(before(view.status(), own));
         // The standby may have switched to its timeline without the WAL that leads there.
         ends.values().removeIf(earlier -> earlier.isAfter(end));
@@ -35,24 +35,24 @@ public final class LosslessEnds {
         boolean inherited =
                 view.status().reservation() == null
                         || view.status().losslessEnds().containsKey(own);
-        if (inherited && hasAllAcknowledged(d, view)) {
+        if (inherited && hasAllAcknowledged(k, view)) {
             ends.put(own, end);
         }
         return ends;
     }
 
     /// An election guarantees that if all commits have waited. An operator may choose any member.
-    private static boolean hasAllAcknowledged(DecisionContext d, ClusterView view) {
+    private static boolean hasAllAcknowledged(Knowledge k, ClusterView view) {
         SyncState sync = view.sync().value();
         boolean chosen =
                 view.failover() != null
                         && view.failover().value() instanceof FailoverRequest.Failover;
-        boolean confirmedAll = sync.includes(d.me()) && sync.quorum() == 0;
-        return Candidates.syncActive(d, view)
+        boolean confirmedAll = sync.includes(k.me()) && sync.quorum() == 0;
+        return Candidates.syncActive(k, view)
                 && view.status().acknowledged() != null
-                && !CopiedData.isBehind(d.seen)
-                && !OutdatedDcs.isOutdated(d, view)
-                && (confirmedAll || (!chosen && Candidates.quorumActive(d, view)));
+                && !CopiedData.isBehind(k.seen())
+                && !OutdatedDcs.isOutdated(k, view)
+                && (confirmedAll || (!chosen && Candidates.quorumActive(k, view)));
     }
 
     /// Returns the entries that a leader on this timeline keeps. Its own has not ended after all.

@@ -4,7 +4,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
-import io.tamada.ha.policy.recovery.ConnectionRules;
+import io.tamada.ha.policy.recovery.Connections;
 import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.policy.standby.CopiedData;
 import java.util.EnumSet;
@@ -41,7 +41,7 @@ public final class Obstacles {
         if (Problems.ofOtherBranch(seen, memory) != null) {
             found.add(PromotionObstacle.DIVERGED);
         }
-        if (seen.lease() == null && ConnectionRules.refusesClients(seen)) {
+        if (seen.lease() == null && Connections.refusesClients(seen)) {
             found.add(PromotionObstacle.UNRESPONSIVE);
         }
         if (seen.lease() == null && memory.election().staysOutAt(seen.now())) {

@@ -150,8 +150,7 @@ public final class Origins {
 
     /// Whether this server wrote the local timeline, and has not been a standby since.
     private static boolean hasWritten(Observation seen) {
-        return seen.postgres() instanceof LocalPostgres.Primary
-                || OutdatedDcs.isPrimaryData(seen.postgres());
+        return seen.postgres() instanceof LocalPostgres.Primary || seen.hasPrimaryData();
     }
 
     /// Whether the last leader has published WAL that is not part of this history.

@@ -5,8 +5,6 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.Lineage;
-import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
@@ -14,9 +12,8 @@ import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Versioned;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Knowledge;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -29,49 +26,19 @@ public final class OutdatedDcs {
 
     private OutdatedDcs() {}
 
-    /// Returns what is known after this view and probe.
-    static DcsMemory remembered(DecisionContext d, ClusterView view) {
-        DcsMemory known = d.memory.cluster.dcs();
-        ClusterView before = d.memory.cluster.lastHealthy();
-        Lsn optime = view.status().optime();
-        boolean leaderPublishes =
-                before != null && !view.isLeaderless() && optime.isAfter(before.status().optime());
-        if (leaderPublishes
-                || !optime.isBefore(known.optime())
-                || view.timeline() > known.timeline()) {
-            known = known.seeing(view);
-        }
-        return switch (d.seen.postgres()) {
-            case LocalPostgres.Primary p -> known.leading(p.server().timeline());
-            case LocalPostgres.Stopped s when isPrimaryData(s) ->
-                    known.leading(Objects.requireNonNull(s.control()).latestTimeline());
-            case LocalPostgres.Stopped s when s.backupLabel() -> known.leading(null);
-            default -> known;
-        };
-    }
-
-    /// Whether no server runs, the last one was a primary, and none has recovered since.
-    public static boolean isPrimaryData(LocalPostgres postgres) {
-        return postgres instanceof LocalPostgres.Stopped stopped
-                && stopped.control() != null
-                && stopped.control().state().wasPrimary()
-                && !stopped.standbySignal()
-                && !stopped.backupLabel();
-    }
-
-    static boolean isOutdated(DecisionContext d, ClusterView view) {
-        return !d.standbyCluster() && (lacksMyTimeline(d, view) || hasGoneBack(d, view));
+    static boolean isOutdated(Knowledge k, ClusterView view) {
+        return !k.standbyCluster() && (lacksMyTimeline(k, view) || hasGoneBack(k, view));
     }
 
     /// Whether the local history extends the one in the DCS. Timeline numbers alone do not show
     /// this, because a promotion may skip some. A reserved timeline is only not published yet.
-    private static boolean lacksMyTimeline(DecisionContext d, ClusterView view) {
-        TimelineHistory mine = d.seen.data().history();
+    private static boolean lacksMyTimeline(Knowledge k, ClusterView view) {
+        TimelineHistory mine = k.seen().data().history();
         TimelineHistory stored = view.history();
         if (mine == null
                 || mine.isEmpty()
-                || Origins.isUnauthorized(d.seen)
-                || Timelines.isAnnounced(view, d.seen.data().lineage().timeline())) {
+                || Origins.isUnauthorized(k.seen())
+                || Timelines.isAnnounced(view, k.seen().data().lineage().timeline())) {
             return false;
         }
         return stored == null
@@ -85,15 +52,15 @@ public final class OutdatedDcs {
     }
 
     /// Whether the published position has moved backwards and `/sync` has changed with it.
-    private static boolean hasGoneBack(DecisionContext d, ClusterView view) {
-        DcsMemory known = d.memory.cluster.dcs();
+    private static boolean hasGoneBack(Knowledge k, ClusterView view) {
+        DcsMemory known = k.memory().cluster().dcs();
         return view.status().optime().isBefore(known.optime())
                 && !view.sync().value().equals(known.sync());
     }
 
     /// Returns the view without the keys that cannot be trusted.
-    static ClusterView trusted(DecisionContext d, ClusterView view) {
-        return !isOutdated(d, view)
+    static ClusterView trusted(Knowledge k, ClusterView view) {
+        return !isOutdated(k, view)
                 ? view
                 : view.toBuilder()
                         .sync(new Versioned<>(SyncState.EMPTY, view.sync().revision()))
@@ -108,27 +75,27 @@ public final class OutdatedDcs {
     /// mode.
     ///
     /// @return the members that have not reported their final WAL position
-    static Set<MemberName> unheard(DecisionContext d, ClusterView view, @Nullable Timeline mine) {
-        DcsMemory known = d.memory.cluster.dcs();
+    static Set<MemberName> unheard(Knowledge k, ClusterView view, @Nullable Timeline mine) {
+        DcsMemory known = k.memory().cluster().dcs();
         boolean promised =
-                d.seen.settings().replication().isSynchronous()
+                k.seen().settings().replication().isSynchronous()
                         && (view.sync().value().isActive() || known.sync().isActive());
         Set<MemberName> unheard = new TreeSet<>();
-        if (!isOutdated(d, view)
+        if (!isOutdated(k, view)
                 || (mine != null
                         && mine.equals(known.ledTimeline())
                         && !known.hasSeenLaterThan(mine)
-                        && Origins.isAuthorized(d.seen))
-                || !(promised || Candidates.eligibility(d, view).isOutOfFailsafe(d.me()))) {
+                        && Origins.isAuthorized(k.seen()))
+                || !(promised || Candidates.eligibility(k, view).isOutOfFailsafe(k.me()))) {
             return unheard;
         }
-        unheard.addAll(Candidates.allKnownPeers(d, view).keySet());
+        unheard.addAll(Candidates.allKnownPeers(k, view).keySet());
         for (SyncState sync : List.of(view.sync().value(), known.sync())) {
             unheard.addAll(sync.standbys());
             Stream.ofNullable(sync.leader()).forEach(unheard::add);
         }
         unheard.removeIf(name ->
-                name.equals(d.me()) || LivePeers.hasShownAllWal(d, name) || hasNoData(d, name));
+                name.equals(k.me()) || LivePeers.hasShownAllWal(k, name) || hasNoData(k, name));
         return unheard;
     }
 
@@ -136,23 +103,23 @@ public final class OutdatedDcs {
     /// timeline. A peer's WAL past the fork point is harmless only if an election has abandoned it.
     ///
     /// @return who has that branch; null if there is none
-    static @Nullable String otherBranch(DecisionContext d) {
-        ClusterView view = d.storedView();
-        if (d.standbyCluster() || !lacksMyTimeline(d, view)) {
+    static @Nullable String otherBranch(Knowledge k) {
+        ClusterView view = k.storedView();
+        if (k.standbyCluster() || !lacksMyTimeline(k, view)) {
             return null;
         }
-        Lineage mine = d.seen.data().lineage();
+        Lineage mine = k.seen().data().lineage();
         if (Origins.leaderWroteElsewhere(view, mine)) {
             return "the last leader";
         }
-        if (Origins.isAuthorized(d.seen)) {
+        if (Origins.isAuthorized(k.seen())) {
             return null;
         }
-        for (MemberName peer : Candidates.allKnownPeers(d, view).keySet()) {
-            if (d.answerOf(peer) instanceof PeerAnswer.Answered a
+        for (MemberName peer : Candidates.allKnownPeers(k, view).keySet()) {
+            if (k.answerOf(peer) instanceof PeerAnswer.Answered a
                     && !a.hasDiverged()
                     && Eligibility.hasDiverged(
-                            d.seen.data().history(),
+                            k.seen().data().history(),
                             Timelines.number(a.timeline()),
                             a.position())) {
                 return peer.value();
@@ -162,16 +129,16 @@ public final class OutdatedDcs {
     }
 
     /// Returns the members whose keys show a timeline that this standby or the DCS does not know.
-    static Set<MemberName> rivals(DecisionContext d, ClusterView view, int mine) {
-        int least = isOutdated(d, view) ? mine : mine + 1;
+    static Set<MemberName> rivals(Knowledge k, ClusterView view, int mine) {
+        int least = isOutdated(k, view) ? mine : mine + 1;
         Set<MemberName> rivals = new TreeSet<>();
         for (MemberStatus member : view.members().values()) {
             Timeline theirs = member.timeline() != null ? member.timeline() : member.dataTimeline();
             if (mine > 0
-                    && !d.standbyCluster()
+                    && !k.standbyCluster()
                     && theirs != null
                     && theirs.value() >= least
-                    && !member.name().equals(d.me())) {
+                    && !member.name().equals(k.me())) {
                 rivals.add(member.name());
             }
         }
@@ -181,9 +148,9 @@ public final class OutdatedDcs {
     /// A member without data has no commits, and cannot get any until there is a leader. It is
     /// asked, because its key may come from the backup, and is given two ttls to get its volume
     /// back.
-    private static boolean hasNoData(DecisionContext d, MemberName name) {
-        return d.answerOf(name) instanceof PeerAnswer.Silent silent
+    private static boolean hasNoData(Knowledge k, MemberName name) {
+        return k.answerOf(name) instanceof PeerAnswer.Silent silent
                 && silent.withoutData()
-                && d.raceLasts(d.ttl().multipliedBy(2));
+                && k.raceLasts(k.ttl().multipliedBy(2));
     }
 }

@@ -22,7 +22,7 @@ final class Ranking {
 
     /// Returns the order in which the best comes first: the latest timeline, the latest promotion
     /// to that number, the most WAL, and then the preferences, unless they have expired.
-    static Comparator<Contender> of(List<Contender> all, ClusterView view, Ballot.Race race) {
+    static Comparator<Contender> of(List<Contender> all, ClusterView view, Race race) {
         Comparator<Contender> order =
                 Comparator.comparingInt((Contender c) -> timeline(c, all))
                         .thenComparingLong(c -> -laterPromotions(c, all))

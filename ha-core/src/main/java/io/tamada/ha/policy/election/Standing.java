@@ -8,7 +8,7 @@ final class Standing {
 
     private Standing() {}
 
-    static String of(Eligibility rules, Ballot.Race race, Contender peer, Contender me) {
+    static String of(Eligibility rules, Race race, Contender peer, Contender me) {
         if (!peer.answer().inRecovery()) {
             return peer.name() + " still accepts writes";
         }

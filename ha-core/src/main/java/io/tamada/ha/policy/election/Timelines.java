@@ -1,7 +1,5 @@
 package io.tamada.ha.policy.election;
 
-import io.tamada.ha.dcs.DcsEntry;
-import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
@@ -12,14 +10,8 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.internal.WalHistory;
 import io.tamada.ha.model.internal.WalHistory.Relation;
-import io.tamada.ha.policy.Decision;
-import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Observation;
-import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.StoreAnswer;
-import io.tamada.ha.policy.leader.LeaderState;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -33,71 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// therefore means a later election, even if a leader was lost before it published anything else.
 public final class Timelines {
 
-    private static final Duration SOON = Duration.ofMillis(200);
-
     private Timelines() {}
-
-    /// @return null once this member holds a reservation
-    public static @Nullable Decision reserve(
-            DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
-        Timeline own = standby.server().timeline();
-        if (own == null) {
-            return null;
-        }
-        int used = Math.max(Math.max(own.value(), d.seen.data().newestTimeline()), published(view));
-        ClusterStatus.Reservation last = view.status().reservation();
-        if (last != null && last.member().equals(d.me()) && last.timeline().value() > used) {
-            return null;
-        }
-        if (!d.notYet(Rule.RESERVE_TIMELINE)) {
-            return d.holdFor(SOON, Rule.TIMELINE_NOT_RESERVED);
-        }
-        Timeline next = Timeline.of(Math.max(used, reserved(view)) + 1);
-        ClusterStatus.Reservation reservation = new ClusterStatus.Reservation(next, d.me());
-        LeaderState.reserves(d, new LeaderState.UnusedNumber(reservation, last));
-        ClusterStatus status =
-                view.status()
-                        .withReservation(reservation)
-                        .withLosslessEnds(
-                                LosslessEnds.withPromotion(d, view, own, standby.position()));
-        Lsn acknowledged = status.acknowledged();
-        if (acknowledged != null && acknowledged.isAfter(standby.position())) {
-            // An operator has accepted this loss, which must not exclude this member from the next
-            // election.
-            status = status.withAcknowledged(standby.position());
-        }
-        return d.overwrite(Rule.RESERVE_TIMELINE, new DcsEntry.Status(status), next);
-    }
-
-    /// Gives back a number that no server was asked to use, before the lease is released. The next
-    /// leader would otherwise skip it, and a streamed WAL archive ends at such a gap.
-    ///
-    /// @return null if the reservation stays
-    public static @Nullable Decision withdraw(DecisionContext d, ClusterView view) {
-        LeaderState.UnusedNumber unused = d.memory.leader.unusedNumber();
-        HeldLease lease = d.seen.lease();
-        ClusterStatus now = view.status();
-        // A write that outlasts the lease could erase the successor's reservation.
-        if (unused == null
-                || !unused.own().equals(now.reservation())
-                || d.seen.data().newestTimeline() >= unused.own().timeline().value()
-                || lease == null
-                || lease.remainingAt(d.seen.now())
-                                .compareTo(LeaseMargins.promotion(d.effectiveTtl()))
-                        < 0
-                || !d.notYet(Rule.WITHDRAW_TIMELINE)) {
-            return null;
-        }
-        ClusterStatus before =
-                new ClusterStatus(
-                        now.optime(),
-                        now.slots(),
-                        now.retainSlots(),
-                        now.lineage(),
-                        unused.replaced());
-        return d.overwrite(
-                Rule.WITHDRAW_TIMELINE, new DcsEntry.Status(before), unused.own().timeline());
-    }
 
     /// Returns the numbers between the standby's timeline and the reserved one.
     public static List<Timeline> skipped(ClusterView view, LocalPostgres.Standby standby) {
@@ -107,7 +35,7 @@ public final class Timelines {
                 : IntStream.range(own.value() + 1, reserved(view)).mapToObj(Timeline::of).toList();
     }
 
-    private static int reserved(ClusterView view) {
+    public static int reserved(ClusterView view) {
         ClusterStatus.Reservation last = view.status().reservation();
         return last == null ? 0 : last.timeline().value();
     }
@@ -119,7 +47,7 @@ public final class Timelines {
     }
 
     /// Returns the highest number that the DCS shows as used.
-    private static int published(ClusterView view) {
+    public static int published(ClusterView view) {
         return Math.max(view.timeline(), view.status().lineage().timeline());
     }
 

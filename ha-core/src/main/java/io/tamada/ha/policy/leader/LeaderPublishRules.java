@@ -201,7 +201,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         seen.values().removeIf(at -> d.seen.now() - at > ttl);
         Map<String, SlotDefinition> permanent = d.seen.settings().permanentSlots();
         seen.keySet().removeIf(name -> permanent.get(name) instanceof SlotDefinition.Physical);
-        LeaderState.retains(d, seen);
+        d.memory.leader = d.memory.leader.retains(seen);
         return seen.keySet();
     }
 }

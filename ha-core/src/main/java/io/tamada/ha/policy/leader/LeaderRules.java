@@ -16,20 +16,21 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.agent.CommonRules;
-import io.tamada.ha.policy.agent.WaitState;
-import io.tamada.ha.policy.election.ElectionRules;
-import io.tamada.ha.policy.election.ElectionState;
+import io.tamada.ha.policy.election.FailoverRequests;
 import io.tamada.ha.policy.election.Timelines;
+import io.tamada.ha.policy.lease.Demotion;
 import io.tamada.ha.policy.recovery.ConnectionRules;
+import io.tamada.ha.policy.recovery.Connections;
 import io.tamada.ha.policy.recovery.RewindRules;
-import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.recovery.StorageRules;
-import io.tamada.ha.policy.standby.StarvedStandby;
+import io.tamada.ha.policy.standby.StarvedStandbyRules;
+import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.policy.sync.SyncGuarantee;
 import io.tamada.ha.policy.sync.SyncRules;
 import io.tamada.ha.policy.sync.SyncStep;
@@ -55,9 +56,6 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     /// it may still complete a requested promotion.
     private static final int PROMOTIONS_MAX = 3;
 
-    public static final PostgresTask STOP_IMMEDIATELY =
-            new Stop(Stop.Mode.IMMEDIATE, false, Duration.ofSeconds(5), Stop.Reason.DEMOTION);
-
     private static final Duration LOGIN_AGAIN = Duration.ofSeconds(2);
 
     public @Nullable Decision decide() {
@@ -78,7 +76,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     // ---- primary
 
     private @Nullable Decision primary(LocalPostgres.Primary p) {
-        SteppingDown.end(d);
+        d.memory.steppingDown = null;
         return d.firstIfAny(
                 () -> guarded(d),
                 () -> StorageRules.handOver(d, view),
@@ -100,24 +98,18 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
             return null;
         }
         if (d.seen.postgres().mayAcceptWrites()) {
-            return stepDown(d, FAILED_POSTGRES, Rule.DEMOTE_WITHOUT_WATCHDOG);
+            return Demotion.stepDown(d, FAILED_POSTGRES, Rule.DEMOTE_WITHOUT_WATCHDOG);
         }
         return d.release(Rule.NO_PROMOTION_WITHOUT_WATCHDOG, null);
     }
 
-    public static Decision stepDown(
-            DecisionContext d, SteppingDown.Why why, Rule rule, Object... details) {
-        SteppingDown.begin(d, why);
-        return d.begin(rule, STOP_IMMEDIATELY, details);
-    }
-
     /// The cluster was reconfigured as a standby cluster.
     private Decision demoteCluster() {
-        Decision record = SiteHandover.begin(d, view);
+        Decision record = SiteHandoverRules.begin(d, view);
         if (record != null) {
             return record;
         }
-        RewindState.suspect(d);
+        d.memory.rewind = d.memory.rewind.suspect();
         var stop = new Stop(Stop.Mode.FAST, true, null, Stop.Reason.DEMOTE_CLUSTER);
         return d.begin(Rule.DEMOTE_CLUSTER, stop);
     }
@@ -129,13 +121,13 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
             return standbyLeader(standby);
         }
         if (d.paused()) {
-            FailoverRequest request = ElectionRules.dueRequest(view, d);
+            FailoverRequest request = FailoverRequests.dueRequest(d, view);
             boolean asked =
                     (request != null && d.me().equals(request.target()))
                             || d.memory.election.wonRequest() != null;
             if (!asked) {
                 return d.first(
-                        () -> Timelines.withdraw(d, view),
+                        () -> TimelineRules.withdraw(d, view),
                         () -> d.release(Rule.RELEASE_NOT_PRIMARY_IN_PAUSE, null));
             }
         }
@@ -143,8 +135,9 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 && result instanceof TaskResult.Failed(String problem, boolean retry)) {
             int failures = d.memory.leader.failedPromotions();
             if (failures >= PROMOTIONS_MAX) {
-                ElectionState.staysOut(d, true);
-                return stepDown(d, FAILED_POSTGRES, Rule.CANNOT_PROMOTE, failures, problem);
+                d.memory.election = d.memory.election.staysOut(d.seen, true);
+                return Demotion.stepDown(
+                        d, FAILED_POSTGRES, Rule.CANNOT_PROMOTE, failures, problem);
             }
             return retry ? d.holdFor(SOON, Rule.PROMOTE_FAILED, problem) : giveUp(problem);
         }
@@ -157,13 +150,13 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         }
         return d.first(
                 () -> guarded(d),
-                () -> Timelines.reserve(d, view, standby),
+                () -> TimelineRules.reserve(d, view, standby),
                 new SyncRules(d, view)::beforePromotion,
                 () -> promote(Timelines.skipped(view, standby)));
     }
 
     private Decision promote(List<Timeline> skipped) {
-        RewindState.trust(d);
+        d.memory.rewind = d.memory.rewind.trust();
         return d.begin(Rule.PROMOTE, new PostgresTask.Promote(lease, PROMOTE_LIMIT, skipped));
     }
 
@@ -175,19 +168,21 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                         d.memory.leader.failedPromotions() == 1
                                 ? StalledPromotion.restoreSyncKey(d, view)
                                 : null,
-                () -> Timelines.withdraw(d, view),
+                () -> TimelineRules.withdraw(d, view),
                 () -> d.release(Rule.PRE_PROMOTE_FAILED, null, problem));
     }
 
     /// Leads a standby cluster by streaming from the remote source.
     private @Nullable Decision standbyLeader(LocalPostgres.Standby standby) {
-        StarvedStandby.repair(d, view, null);
-        Upstream wanted = d.upstream(view, d.me());
+        StarvedStandbyRules.repair(d, view, null);
+        Upstream wanted = Upstreams.wanted(d, view, d.me());
         if (!wanted.equals(standby.upstream()) || !d.memory.leader.isStandbyLeader()) {
             Outcome tried = d.outcome(Rule.FOLLOW_REMOTE);
-            LeaderState.followsSource(d, tried instanceof Outcome.OfOrder(OrderResult.Done _));
+            d.memory.leader =
+                    d.memory.leader.followsSource(
+                            tried instanceof Outcome.OfOrder(OrderResult.Done _));
             if (tried == null) {
-                RewindState.suspect(d);
+                d.memory.rewind = d.memory.rewind.suspect();
                 return d.operate(Rule.FOLLOW_REMOTE, new PostgresOrder.Follow(wanted, true));
             }
             if (tried instanceof Outcome.OfOrder(OrderResult.NeedsRestart _)) {
@@ -232,7 +227,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 configured.isZero()
                         && requested == null
                         && d.stalled(starting.elapsed()).compareTo(d.startTimeout()) < 0;
-        return failOver(
+        return ConnectionRules.failOver(
                 d,
                 recovers
                         ? SuccessionRules.anyThatCanCommit(d, view)
@@ -244,8 +239,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     private Decision unresponsive(LocalPostgres.Unresponsive u) {
         // Every probe is a login attempt, and the server logs each rejected one.
         Duration pause =
-                ConnectionRules.mayNeedOtherSettings(d.seen)
-                        ? DecisionContext.shorter(LOGIN_AGAIN, d.loopWait())
+                Connections.mayNeedOtherSettings(d.seen)
+                        ? Durations.shorter(LOGIN_AGAIN, d.loopWait())
                         : SOON;
         boolean promotes = !u.wasPrimary() && !d.standbyCluster();
         return d.first(
@@ -256,21 +251,6 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 () -> d.holdFor(pause, Rule.UNRESPONSIVE, u.problem()));
     }
 
-    /// @param orRestart whether to restart instead of waiting if no member can take over
-    public static Decision failOver(
-            DecisionContext d, SuccessionRules.Answer successors, Rule rule, boolean orRestart) {
-        return switch (successors) {
-            case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ -> stepDown(d, FAILED_POSTGRES, rule);
-            case SuccessionRules.Answer.No(String reason) when !orRestart ->
-                    d.holdFor(SOON, Rule.NO_SUCCESSOR, reason);
-            case SuccessionRules.Answer.No(String reason) -> {
-                d.because("no member can take over: " + reason);
-                yield ConnectionRules.restart(d);
-            }
-        };
-    }
-
     // ---- every cycle
 
     /// The routine work of a leader in every HA cycle, if no other rule applies.
@@ -278,7 +258,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         return d.first(
                 () -> clearWonRequest(d, view),
                 this::restoreConfig,
-                () -> SiteHandover.confirm(d, view),
+                () -> SiteHandoverRules.confirm(d, view),
                 () -> CommonRules.perform(d, view),
                 () ->
                         d.seen.postgres() instanceof LocalPostgres.Primary p
@@ -287,7 +267,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 () ->
                         d.holdFor(
                                 SiteHandover.isOpen(d.seen)
-                                        ? DecisionContext.shorter(LOGIN_AGAIN, d.loopWait())
+                                        ? Durations.shorter(LOGIN_AGAIN, d.loopWait())
                                         : d.loopWait(),
                                 Rule.LEADS_STANDBY_CLUSTER));
     }
@@ -329,7 +309,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     /// Commits may be blocked until a pending confirmation has been seen.
     private Duration nextCycleDelay(LocalPostgres.Primary p, SyncStep next) {
         boolean awaits = next instanceof SyncStep.Await;
-        WaitState.settles(d, !awaits);
+        d.memory.waits = d.memory.waits.settles(d.seen, !awaits);
         if (ReplayWait.isOn(d)
                 || (awaits && !d.hasLasted(d.memory.waits.unsettled(), USUAL_CONFIRMATION))) {
             return VERY_SOON;
@@ -347,7 +327,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         }
         Versioned<FailoverRequest> key = view.failover();
         if (key == null || !key.revision().equals(won)) {
-            ElectionState.winsUnder(d, null);
+            d.memory.election = d.memory.election.winsUnder(null);
             return null;
         }
         return d.notYet(Rule.CLEAR_WON_REQUEST)

@@ -3,7 +3,7 @@ package io.tamada.ha.policy.leader;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.SyncState;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observed;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -37,68 +37,47 @@ public record LeaderState(
         slotsSeen = Map.copyOf(slotsSeen);
     }
 
-    public static void update(DecisionContext d) {
-        LeaderState s = d.memory.leader;
-        if (d.seen.lease() == null) {
-            d.memory.leader = NONE;
-        } else if (d.seen.postgres() instanceof LocalPostgres.Primary) {
-            d.memory.leader = new LeaderState(0, null, false, s.slotsSeen, null);
-        } else if (d.seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, var result)) {
-            int failed = s.failedPromotions + (result instanceof TaskResult.Failed ? 1 : 0);
-            SyncState before = result.succeeded() ? null : s.syncBeforeClaim;
-            // After any other result, the server may have received the request.
-            boolean refused = result instanceof TaskResult.Failed(_, boolean retry) && !retry;
-            d.memory.leader =
-                    new LeaderState(
-                            failed,
-                            before,
-                            s.isStandbyLeader,
-                            s.slotsSeen,
-                            refused ? s.unusedNumber : null);
+    public LeaderState update(Observed seen) {
+        if (seen.lease() == null) {
+            return NONE;
         }
+        if (seen.postgres() instanceof LocalPostgres.Primary) {
+            return new LeaderState(0, null, false, slotsSeen, null);
+        }
+        if (!(seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, var result))) {
+            return this;
+        }
+        int failed = failedPromotions + (result instanceof TaskResult.Failed ? 1 : 0);
+        SyncState before = result.succeeded() ? null : syncBeforeClaim;
+        // After any other result, the server may have received the request.
+        boolean refused = result instanceof TaskResult.Failed(_, boolean retry) && !retry;
+        return new LeaderState(
+                failed, before, isStandbyLeader, slotsSeen, refused ? unusedNumber : null);
     }
 
     /// @param before null once the key must not be restored
-    public static void replacesSyncKey(DecisionContext d, @Nullable SyncState before) {
-        LeaderState s = d.memory.leader;
-        d.memory.leader =
-                new LeaderState(
-                        s.failedPromotions, before, s.isStandbyLeader, s.slotsSeen, s.unusedNumber);
+    public LeaderState replacesSyncKey(@Nullable SyncState before) {
+        return new LeaderState(failedPromotions, before, isStandbyLeader, slotsSeen, unusedNumber);
     }
 
-    public static void reserves(DecisionContext d, UnusedNumber number) {
-        LeaderState s = d.memory.leader;
-        d.memory.leader =
-                new LeaderState(
-                        s.failedPromotions,
-                        s.syncBeforeClaim,
-                        s.isStandbyLeader,
-                        s.slotsSeen,
-                        number);
+    public LeaderState reserves(UnusedNumber number) {
+        return new LeaderState(
+                failedPromotions, syncBeforeClaim, isStandbyLeader, slotsSeen, number);
     }
 
-    static void followsSource(DecisionContext d, boolean done) {
-        LeaderState s = d.memory.leader;
-        d.memory.leader =
-                new LeaderState(
-                        s.failedPromotions, s.syncBeforeClaim, done, s.slotsSeen, s.unusedNumber);
+    public LeaderState followsSource(boolean done) {
+        return new LeaderState(failedPromotions, syncBeforeClaim, done, slotsSeen, unusedNumber);
     }
 
     /// Ends the retention of an absent member's slot with the next status that is published.
-    public static void expires(DecisionContext d, String slot) {
-        Map<String, Long> seen = new HashMap<>(d.memory.leader.slotsSeen);
-        seen.put(slot, d.seen.now() - d.seen.settings().memberSlotsTtl().toNanos() - 1);
-        retains(d, seen);
+    public LeaderState expires(Observed seen, String slot) {
+        Map<String, Long> slots = new HashMap<>(slotsSeen);
+        slots.put(slot, seen.now() - seen.settings().memberSlotsTtl().toNanos() - 1);
+        return retains(slots);
     }
 
-    static void retains(DecisionContext d, Map<String, Long> slots) {
-        LeaderState s = d.memory.leader;
-        d.memory.leader =
-                new LeaderState(
-                        s.failedPromotions,
-                        s.syncBeforeClaim,
-                        s.isStandbyLeader,
-                        slots,
-                        s.unusedNumber);
+    public LeaderState retains(Map<String, Long> slots) {
+        return new LeaderState(
+                failedPromotions, syncBeforeClaim, isStandbyLeader, slots, unusedNumber);
     }
 }

@@ -11,7 +11,6 @@ import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.model.internal.Sites;
 import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.agent.RequestState;
 import io.tamada.ha.policy.agent.RequestState.Mark;
 import io.tamada.ha.policy.agent.RequestState.Pending;
 import io.tamada.ha.policy.election.Candidates;
@@ -63,12 +62,12 @@ record ReplayWait(
     /// Begins the next round if one is due.
     void goOn() {
         if (pending.mark() == null || d.hasElapsed(pending.mark().atNanos(), ROUND)) {
-            RequestState.pends(
-                    d,
-                    new Pending(
-                            pending.request(),
-                            pending.sinceNanos(),
-                            new Mark(primary.position(), d.seen.now())));
+            d.memory.requests =
+                    d.memory.requests.pends(
+                            new Pending(
+                                    pending.request(),
+                                    pending.sinceNanos(),
+                                    new Mark(primary.position(), d.seen.now())));
         }
     }
 

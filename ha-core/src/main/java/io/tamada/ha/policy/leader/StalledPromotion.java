@@ -7,9 +7,8 @@ import io.tamada.ha.model.SyncState;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.agent.TaskRules;
-import io.tamada.ha.policy.election.ElectionState;
-import io.tamada.ha.policy.sync.SyncRules;
+import io.tamada.ha.policy.election.Candidates;
+import io.tamada.ha.policy.lease.Demotion;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,7 @@ public final class StalledPromotion {
         Long gaveWay = d.memory.election.gaveWayNanos();
         if (!d.permits(Rule.PROMOTION_STALLED)
                 || stalled.compareTo(LIMIT) < 0
-                || TaskRules.isCancelled(d)
+                || d.seen.isTaskCancelled()
                 || (gaveWay != null && !d.hasElapsed(gaveWay, NOT_AGAIN))) {
             return null;
         }
@@ -41,8 +40,8 @@ public final class StalledPromotion {
                             "the promotion makes no progress, but no member can take over: "
                                     + reason);
             case SuccessionRules.Answer.Yes _ -> {
-                ElectionState.givesWay(d);
-                SteppingDown.begin(d, SteppingDown.Why.STALLED_PROMOTION);
+                d.memory.election = d.memory.election.givesWay(d.seen);
+                Demotion.begin(d, SteppingDown.Why.STALLED_PROMOTION);
                 // A promotion request cannot be cancelled.
                 yield d.said(new Decision.Fence(Rule.PROMOTION_STALLED));
             }
@@ -71,7 +70,8 @@ public final class StalledPromotion {
         if (before == null) {
             return view;
         }
-        SyncState all = SyncState.of(d.me(), SyncRules.others(d.me(), before), before.quorum());
+        SyncState all =
+                SyncState.of(d.me(), Candidates.othersInSyncKey(d.me(), before), before.quorum());
         return view.toBuilder().sync(all).build();
     }
 

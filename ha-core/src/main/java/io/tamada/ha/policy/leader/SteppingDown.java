@@ -1,14 +1,8 @@
 package io.tamada.ha.policy.leader;
 
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.policy.Decision;
-import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.lease.FailsafeListRules;
-import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.policy.Observed;
 import java.time.Duration;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a leader that is stepping down.
@@ -42,43 +36,23 @@ public record SteppingDown(
         SHUTDOWN
     }
 
-    public static void begin(DecisionContext d, Why why) {
-        begin(d, why, null, null);
-    }
-
-    public static void begin(
-            DecisionContext d, Why why, @Nullable MemberName candidate, @Nullable Duration maxGap) {
-        d.memory.steppingDown = new SteppingDown(why, candidate, d.seen.now(), null, maxGap, null);
-        RewindState.suspect(d);
-    }
-
-    public static boolean is(DecisionContext d, Why why) {
-        return d.memory.steppingDown != null && d.memory.steppingDown.why == why;
-    }
-
-    /// Releases the lease.
-    public static Decision release(
-            DecisionContext d, Rule rule, @Nullable Lsn position, Object... details) {
-        Decision note = FailsafeListRules.noteStop(d);
-        if (note != null) {
-            return note;
-        }
-        SteppingDown s = Objects.requireNonNull(d.memory.steppingDown);
-        d.memory.steppingDown =
-                new SteppingDown(
-                        s.why, s.candidate, s.sinceNanos, d.seen.now(), s.maxGap, s.stoppedAtNanos);
-        return d.release(rule, position, details);
-    }
-
     /// Notes that the server has stopped.
-    SteppingDown stopped(DecisionContext d) {
-        Long since = d.since(stoppedAtNanos, true);
-        d.memory.steppingDown =
-                new SteppingDown(why, candidate, sinceNanos, releasedAtNanos, maxGap, since);
-        return d.memory.steppingDown;
+    public SteppingDown stopped(Observed seen) {
+        return new SteppingDown(
+                why,
+                candidate,
+                sinceNanos,
+                releasedAtNanos,
+                maxGap,
+                seen.since(stoppedAtNanos, true));
     }
 
-    public static void end(DecisionContext d) {
-        d.memory.steppingDown = null;
+    public static SteppingDown begins(
+            Observed seen, Why why, @Nullable MemberName candidate, @Nullable Duration maxGap) {
+        return new SteppingDown(why, candidate, seen.now(), null, maxGap, null);
+    }
+
+    public SteppingDown released(Observed seen) {
+        return new SteppingDown(why, candidate, sinceNanos, seen.now(), maxGap, stoppedAtNanos);
     }
 }

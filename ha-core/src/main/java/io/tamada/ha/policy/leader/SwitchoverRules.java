@@ -15,7 +15,7 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.agent.RequestState;
-import io.tamada.ha.policy.recovery.StartState;
+import io.tamada.ha.policy.lease.Demotion;
 import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class SwitchoverRules {
     static @Nullable Decision decide(DecisionContext d, ClusterView view, Lsn mine) {
         Versioned<FailoverRequest> key = view.failover();
         if (key == null) {
-            RequestState.stopAbandoned(d, null);
+            d.memory.requests = d.memory.requests.stopAbandoned(null);
         }
         if (key == null
                 || key.revision().equals(d.memory.election.wonRequest())
@@ -56,7 +56,7 @@ public final class SwitchoverRules {
         }
         String abandoned = d.memory.requests.abandonedStop();
         String wrong = abandoned != null ? abandoned : wrong(d, request);
-        RequestState.stopAbandoned(d, null);
+        d.memory.requests = d.memory.requests.stopAbandoned(null);
         if (wrong != null) {
             return clear(d, key, wrong);
         }
@@ -152,8 +152,8 @@ public final class SwitchoverRules {
                         ? SteppingDown.Why.SWITCHOVER
                         : SteppingDown.Why.FAILOVER;
         // A nearer standby has all WAL sooner, which must not end the wait for the requested site.
-        SteppingDown.begin(d, why, request.site() == null ? request.target() : successor, maxGap);
-        StartState.owe(d);
+        Demotion.begin(d, why, request.site() == null ? request.target() : successor, maxGap);
+        d.memory.start = d.memory.start.owe();
         Stop stop =
                 maxGap == null
                         ? new Stop(Stop.Mode.FAST, true, stopTimeout(d), Stop.Reason.SWITCHOVER)

@@ -11,9 +11,8 @@ import io.tamada.ha.model.Revision;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.agent.AgentState;
 import io.tamada.ha.policy.election.Candidates;
-import io.tamada.ha.policy.election.LeaderProbe;
+import io.tamada.ha.policy.election.FailsafeMembers;
 import io.tamada.ha.policy.sync.AbsentStandbys;
 import java.time.Duration;
 import java.util.Map;
@@ -27,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// unknown result, from any leader. It also proves that the lease was requested under the list that
 /// is still in effect.
 public final class FailsafeListRules {
-
-    /// A fragment of the member's URL, which Patroni and earlier releases ignore.
-    private static final String STOPPED = "#stopped";
 
     private FailsafeListRules() {}
 
@@ -69,23 +65,18 @@ public final class FailsafeListRules {
         boolean stopped = !d.seen.postgres().isUp() || d.shutdown() != null;
         if (url == null
                 || !stopped
-                || hasStopped(stored, d.me())
+                || FailsafeMembers.hasStopped(stored, d.me())
                 || !isInForce(d, stored)
                 || !d.notYet(Rule.NOTE_STOP_IN_FAILSAFE)) {
             return null;
         }
-        FailsafeListState.disowns(d);
-        LeaseState.primaryIsGone(d);
+        d.memory.failsafeList = d.memory.failsafeList.disowns();
+        d.memory.lease = d.memory.lease.primaryIsGone();
         Map<MemberName, String> members = new TreeMap<>(stored.members());
-        members.put(d.me(), url + STOPPED);
+        members.put(d.me(), url + FailsafeMembers.STOPPED);
         var list = new DcsEntry.Failsafe(new FailsafeList(members, stored.promise()));
         return d.write(
                 Rule.NOTE_STOP_IN_FAILSAFE, list, Precondition.at(view.failsafe().revision()));
-    }
-
-    /// Whether the member has [noted its stop][#noteStop].
-    public static boolean hasStopped(FailsafeList list, MemberName name) {
-        return list.members().getOrDefault(name, "").endsWith(STOPPED);
     }
 
     /// Updates the list in every HA cycle to match the members and the configured mode.
@@ -105,7 +96,7 @@ public final class FailsafeListRules {
             d.because(
                     "failsafe_mode: quorum requires at least three members, all with an agent that supports voting; until then the consent of all members is required");
         }
-        FailsafeListState.sends(d, list);
+        d.memory.failsafeList = d.memory.failsafeList.sends(list);
         Precondition unchanged = Precondition.at(view.failsafe().revision());
         return d.write(Rule.PUBLISH_FAILSAFE, new DcsEntry.Failsafe(list), unchanged);
     }
@@ -119,8 +110,8 @@ public final class FailsafeListRules {
         stored.members()
                 .forEach((name, url) -> {
                     if (view.member(name) == null
-                            && !LeaderProbe.wasLost(d, name)
-                            && (AgentState.keysMayReturn(d)
+                            && !d.memory.cluster.wasLost(d.seen, name)
+                            && (d.memory.agent.keysMayReturn(d.seen)
                                     || AbsentStandbys.stillAcknowledges(d, view, name))) {
                         members.put(name, url);
                     }

@@ -2,7 +2,7 @@ package io.tamada.ha.policy.lease;
 
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.Revision;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observed;
 import io.tamada.ha.policy.Rule;
 import org.jspecify.annotations.Nullable;
 
@@ -17,30 +17,26 @@ public record FailsafeListState(
 
     public static final FailsafeListState NONE = new FailsafeListState(false, null, null);
 
-    public static void update(DecisionContext d) {
-        if (d.seen.lease() == null) {
-            d.memory.failsafeList = NONE;
-        } else if (d.applied(Rule.PUBLISH_FAILSAFE)) {
-            d.memory.failsafeList = new FailsafeListState(true, null, null);
+    public FailsafeListState update(Observed seen) {
+        if (seen.lease() == null) {
+            return NONE;
         }
+        return seen.applied(Rule.PUBLISH_FAILSAFE) ? new FailsafeListState(true, null, null) : this;
     }
 
     /// A list may be in effect from the moment it is sent. Its write's result comes too late to
     /// note that: after a timeout there is no view from which the list could be computed again.
-    static void sends(DecisionContext d, FailsafeList list) {
-        FailsafeListState s = d.memory.failsafeList;
-        FailsafeList doubt = s.listInDoubt == null ? list : s.listInDoubt.or(list);
-        d.memory.failsafeList = new FailsafeListState(s.listIsOurs, doubt, s.listWhenAsked);
+    public FailsafeListState sends(FailsafeList list) {
+        FailsafeList doubt = listInDoubt == null ? list : listInDoubt.or(list);
+        return new FailsafeListState(listIsOurs, doubt, listWhenAsked);
     }
 
-    static void asksUnder(DecisionContext d, @Nullable Revision list) {
-        FailsafeListState s = d.memory.failsafeList;
-        d.memory.failsafeList = new FailsafeListState(s.listIsOurs, s.listInDoubt, list);
+    public FailsafeListState asksUnder(@Nullable Revision list) {
+        return new FailsafeListState(listIsOurs, listInDoubt, list);
     }
 
     /// The leader must write the list again before it relies on it.
-    static void disowns(DecisionContext d) {
-        FailsafeListState s = d.memory.failsafeList;
-        d.memory.failsafeList = new FailsafeListState(false, s.listInDoubt, s.listWhenAsked);
+    public FailsafeListState disowns() {
+        return new FailsafeListState(false, listInDoubt, listWhenAsked);
     }
 }

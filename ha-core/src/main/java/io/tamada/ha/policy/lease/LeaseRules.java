@@ -22,7 +22,7 @@ public record LeaseRules(DecisionContext d, ClusterView view) {
             return d.coordinate(Rule.LEASE_GONE, new CoordinationStep.Abandon());
         }
         if (d.seen.lease() == null && mine && d.notYet(Rule.LEASE_REGAINED) && mayRegain()) {
-            LeaseState.takes(d);
+            d.memory.lease = d.memory.lease.takes(d.seen);
             return regain();
         }
         return d.seen.lease() == null ? null : FailsafeListRules.prove(d, view);

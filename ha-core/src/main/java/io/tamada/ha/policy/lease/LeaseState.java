@@ -3,10 +3,11 @@ package io.tamada.ha.policy.lease;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observed;
 import io.tamada.ha.policy.StoreAnswer;
-import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.policy.election.Heartbeat;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a [WriteAuthority] depends on, besides the lease itself.
@@ -33,96 +34,95 @@ public record LeaseState(
     /// Ends consent when the DCS contradicts it or grants a longer lease. Consent outlives the
     /// lease under which it was requested. It also survives a DCS that is back but has granted no
     /// new lease, because the DCS may fail again first.
-    public static void beginCycle(DecisionContext d) {
-        LeaseState s = d.memory.lease;
-        HeldLease lease = d.seen.lease();
+    public LeaseState beginCycle(Observed seen) {
+        if (!seen.isWritable()) {
+            return primaryIsGone();
+        }
+        HeldLease lease = seen.lease();
         boolean ended =
-                d.seen.store() instanceof StoreAnswer.Seen(ClusterView view)
-                        && (d.anotherLeads(view)
-                                || (lease != null && lease.edgeNanos() - s.consentUntilNanos >= 0));
-        if (!isWritable(d)) {
-            primaryIsGone(d);
-        } else if (ended || d.seen.leaseRefused()) {
-            lasts(d, 0, s.graceUntilNanos);
+                seen.store() instanceof StoreAnswer.Seen(ClusterView view)
+                        && (seen.anotherLeads(view)
+                                || (lease != null && lease.edgeNanos() - consentUntilNanos >= 0));
+        return ended || seen.leaseRefused() ? lasts(0, graceUntilNanos) : this;
+    }
+
+    /// @param stays false if this member is stepping down
+    public LeaseState update(Observed seen, ClusterView view, boolean stays) {
+        LeaseState next = lasts(consentUntilNanos, grace(seen, view, stays));
+        if (seen.anotherLeads(view)) {
+            return next.verified(null, null);
         }
-    }
-
-    /// Whether the server accepts writes, or a task is about to make it do so.
-    public static boolean isWritable(DecisionContext d) {
-        return d.seen.postgres().mayAcceptWrites()
-                || d.seen.runs(PostgresTask.StartPrimary.class)
-                || d.seen.runs(PostgresTask.Promote.class);
-    }
-
-    public static void update(DecisionContext d, ClusterView view) {
-        LeaseState s = d.memory.lease;
         boolean stillLeads =
-                d.seen.postgres() instanceof LocalPostgres.Primary && s.trustedNanos != null;
-        if (d.anotherLeads(view)) {
-            verified(d, null, null);
-        } else if (!s.isDoubted() && (d.seen.lease() != null || stillLeads)) {
-            trust(d);
+                seen.postgres() instanceof LocalPostgres.Primary && trustedNanos != null;
+        return !isDoubted() && (seen.lease() != null || stillLeads) ? next.trust(seen) : next;
+    }
+
+    /// Returns until when this primary may keep running if its key disappears; 0 for never.
+    private long grace(Observed seen, ClusterView view, boolean stays) {
+        long until = graceUntilNanos;
+        HeldLease lease = seen.lease();
+
+        if (lease != null && view.leader().isHeldBy(seen.name())) {
+            until =
+                    Heartbeat.isPublished(seen) && allOthersWait(seen, view) && stays
+                            ? lease.edgeNanos()
+                            : 0;
+        } else if (lease == null && (seen.anotherLeads(view) || !stays)) {
+            until = 0;
         }
-        lasts(d, s.consentUntilNanos, VanishedLease.grace(d, view));
+        return seen.postgres().mayAcceptWrites() && until - seen.now() > 0 ? until : 0;
+    }
+
+    /// Patroni and earlier releases acquire a free key immediately.
+    private static boolean allOthersWait(Observed seen, ClusterView view) {
+        return Stream.concat(
+                        view.members().keySet().stream(),
+                        view.failsafe().value().members().keySet().stream())
+                .filter(name -> !name.equals(seen.name()))
+                .map(view::member)
+                .allMatch(member -> member != null && member.waitsForLease());
     }
 
     /// This member is about to acquire the key without an election. Only a server that has accepted
     /// writes throughout keeps its trust. For any other, the key may come from a request that timed
     /// out, and that the DCS applied after another member had led.
-    public static void takes(DecisionContext d) {
-        Long trusted = d.memory.lease.trustedNanos;
-        if (!d.seen.postgres().mayAcceptWrites()
-                || trusted == null
-                || d.hasElapsed(trusted, d.ttl())) {
-            verified(d, null, d.seen.now());
-        }
+    public LeaseState takes(Observed seen) {
+        return !seen.postgres().mayAcceptWrites()
+                        || trustedNanos == null
+                        || seen.hasElapsed(trustedNanos, seen.ttl())
+                ? verified(null, seen.now())
+                : this;
     }
 
     /// The lease has been verified against the other members.
-    public static void trust(DecisionContext d) {
-        verified(d, d.seen.now(), null);
+    public LeaseState trust(Observed seen) {
+        return verified(seen.now(), null);
     }
 
-    static void asks(DecisionContext d) {
-        LeaseState s = d.memory.lease;
-        long now = d.seen.now();
-        d.memory.lease =
-                new LeaseState(
-                        s.trustedNanos,
-                        s.doubtedNanos,
-                        s.consentUntilNanos,
-                        now,
-                        s.graceUntilNanos);
+    public LeaseState asks(Observed seen) {
+        long now = seen.now();
+        return new LeaseState(trustedNanos, doubtedNanos, consentUntilNanos, now, graceUntilNanos);
     }
 
-    static void consented(DecisionContext d, Duration duration) {
-        lasts(
-                d,
-                d.memory.lease.askedNanos + duration.minus(d.seen.watchdogMargin()).toNanos(),
-                d.memory.lease.graceUntilNanos);
+    public LeaseState consented(Observed seen, Duration duration) {
+        return lasts(askedNanos + duration.minus(seen.watchdogMargin()).toNanos(), graceUntilNanos);
     }
 
-    public static void releases(DecisionContext d) {
-        lasts(d, d.memory.lease.consentUntilNanos, 0);
+    public LeaseState releases() {
+        return lasts(consentUntilNanos, 0);
     }
 
     /// Consent and grace applied to a primary, which is no longer running. Their end must not keep
     /// shortening the timeouts of its requests.
-    static void primaryIsGone(DecisionContext d) {
-        lasts(d, 0, 0);
+    public LeaseState primaryIsGone() {
+        return lasts(0, 0);
     }
 
-    private static void verified(
-            DecisionContext d, @Nullable Long trusted, @Nullable Long doubted) {
-        LeaseState s = d.memory.lease;
-        d.memory.lease =
-                new LeaseState(
-                        trusted, doubted, s.consentUntilNanos, s.askedNanos, s.graceUntilNanos);
+    private LeaseState verified(@Nullable Long trusted, @Nullable Long doubted) {
+        return new LeaseState(trusted, doubted, consentUntilNanos, askedNanos, graceUntilNanos);
     }
 
-    private static void lasts(DecisionContext d, long consent, long grace) {
-        LeaseState s = d.memory.lease;
-        d.memory.lease =
-                new LeaseState(s.trustedNanos, s.doubtedNanos, consent, s.askedNanos, grace);
+    private LeaseState lasts(long consent, long grace) {
+        return new LeaseState(trustedNanos, doubtedNanos, consent, askedNanos, grace);
     }
 }

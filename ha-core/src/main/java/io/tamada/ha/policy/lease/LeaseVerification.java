@@ -13,12 +13,10 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.election.Candidates;
-import io.tamada.ha.policy.election.ElectionState;
+import io.tamada.ha.policy.election.LeaderTraces;
 import io.tamada.ha.policy.election.LivePeers;
 import io.tamada.ha.policy.election.Origins;
-import io.tamada.ha.policy.election.OutdatedDcs;
 import io.tamada.ha.policy.election.Timelines;
-import io.tamada.ha.policy.leader.LeaderRules;
 import io.tamada.ha.policy.leader.SteppingDown;
 import java.time.Duration;
 import java.util.Collection;
@@ -40,7 +38,7 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
 
     /// @return null if the lease may be used
     public @Nullable Decision decide() {
-        if (d.seen.lease() != null && ElectionState.wasOvertaken(d)) {
+        if (d.seen.lease() != null && wasOvertaken()) {
             return d.release(Rule.SUPERSEDED, null, "another member has led since the election");
         }
         Long since = d.memory.lease.doubtedNanos();
@@ -48,9 +46,9 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
             return null;
         }
         LocalPostgres postgres = d.seen.postgres();
-        boolean primary = postgres.mayAcceptWrites() || OutdatedDcs.isPrimaryData(postgres);
+        boolean primary = postgres.mayAcceptWrites() || d.seen.hasPrimaryData();
         if (d.standbyCluster() || (d.paused() && primary)) {
-            LeaseState.trust(d);
+            d.memory.lease = d.memory.lease.trust(d.seen);
             return null;
         }
         if (!primary || Origins.isUnauthorized(d.seen)) {
@@ -78,7 +76,7 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         if (!postgres.isUp() && !slow.isEmpty() && !d.hasElapsed(since, LivePeers.limit(d))) {
             return d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, slow);
         }
-        LeaseState.trust(d);
+        d.memory.lease = d.memory.lease.trust(d.seen);
         return null;
     }
 
@@ -103,7 +101,7 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
 
     private Decision giveUp(Rule rule, Object... details) {
         return d.seen.postgres().isUp()
-                ? LeaderRules.stepDown(d, SteppingDown.Why.LEASE_LOST, rule, details)
+                ? Demotion.stepDown(d, SteppingDown.Why.LEASE_LOST, rule, details)
                 : d.release(rule, null, details);
     }
 
@@ -137,5 +135,16 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         }
         MemberStatus member = view.member(peer);
         return member == null ? null : member.dataTimeline();
+    }
+
+    /// Whether another member has led between the race and the grant of the lease. Only the first
+    /// view after the grant is compared, because this member then changes the keys itself.
+    private boolean wasOvertaken() {
+        LeaderTraces before = d.memory.election.wonAfter();
+        if (before != null && !before.equals(LeaderTraces.of(d.storedView()))) {
+            return true;
+        }
+        d.memory.election = d.memory.election.winsAfter(null);
+        return false;
     }
 }

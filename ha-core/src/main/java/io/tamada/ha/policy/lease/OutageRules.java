@@ -10,14 +10,13 @@ import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.agent.AgentState;
-import io.tamada.ha.policy.election.LeaderProbe;
+import io.tamada.ha.policy.agent.CommonRules;
+import io.tamada.ha.policy.election.LeaderProbeRules;
 import io.tamada.ha.policy.leader.SteppingDown;
-import io.tamada.ha.policy.recovery.RewindState;
-import io.tamada.ha.policy.recovery.StartAttempts;
 import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop;
@@ -35,15 +34,16 @@ public record OutageRules(DecisionContext d, String problem) {
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     public Decision decide() {
-        boolean writable = LeaseState.isWritable(d);
+        boolean writable = d.seen.isWritable();
         if (!writable) {
-            LeaseState.primaryIsGone(d);
+            d.memory.lease = d.memory.lease.primaryIsGone();
         }
         if (!d.permits(Rule.STOP_BEFORE_EDGE) || !writable) {
             Decision readOnly = d.permits(Rule.START_READ_ONLY) ? serveReads() : null;
             return readOnly != null
                     ? readOnly
-                    : d.holdFor(LeaderProbe.limitWithoutDcs(d, SOON), Rule.STORE_SILENT, problem);
+                    : d.holdFor(
+                            LeaderProbeRules.limitWithoutDcs(d, SOON), Rule.STORE_SILENT, problem);
         }
         if (d.memory.bootstrap.isRunning()) {
             return d.holdFor(SOON, Rule.STORE_SILENT_DURING_BOOTSTRAP, problem);
@@ -65,9 +65,12 @@ public record OutageRules(DecisionContext d, String problem) {
     /// remains primary.
     private @Nullable Decision serveReads() {
         if (d.seen.postgres() instanceof LocalPostgres.Standby && stopsForOutage()) {
-            SteppingDown.end(d);
+            d.memory.steppingDown = null;
         }
-        boolean due = d.memory.steppingDown != null ? stopsForOutage() : AgentState.hasRunForTtl(d);
+        boolean due =
+                d.memory.steppingDown != null
+                        ? stopsForOutage()
+                        : d.memory.agent.hasRunForTtl(d.seen);
         return d.seen.postgres() instanceof LocalPostgres.Stopped stopped
                         && !stopped.backupLabel()
                         && d.seen.data().interrupted() == DataFacts.Interrupted.NOTHING
@@ -85,11 +88,11 @@ public record OutageRules(DecisionContext d, String problem) {
                 && !result.succeeded()) {
             return d.holdFor(RETRY, Rule.START_FAILED, stopped.startFailure());
         }
-        Decision delay = StartAttempts.delay(d);
+        Decision delay = CommonRules.delayStart(d);
         if (delay != null) {
             return delay;
         }
-        AgentState.startsWithoutDcs(d);
+        d.memory.agent = d.memory.agent.startsWithoutDcs();
         return d.startStandby(Rule.START_READ_ONLY, Upstream.none(), false);
     }
 
@@ -109,7 +112,8 @@ public record OutageRules(DecisionContext d, String problem) {
     }
 
     private boolean stopsForOutage() {
-        return SteppingDown.is(d, SteppingDown.Why.STORE_SILENT);
+        return d.memory.steppingDown != null
+                && d.memory.steppingDown.why() == SteppingDown.Why.STORE_SILENT;
     }
 
     /// Requests consent from the first failed DCS call on, which leaves time to stop if the peers
@@ -129,11 +133,11 @@ public record OutageRules(DecisionContext d, String problem) {
         FailsafeList list = doubted == null ? known : known.or(doubted);
         boolean majority = doubted == null && known.needsVotes();
         Duration lasts =
-                list.promise() == null ? d.ttl() : DecisionContext.shorter(d.ttl(), list.promise());
+                list.promise() == null ? d.ttl() : Durations.shorter(d.ttl(), list.promise());
         Set<Peer> others = others(list);
         boolean asks = !others.isEmpty() && d.seen.evidence().consents() == null;
         if (asks || others.isEmpty()) {
-            LeaseState.asks(d);
+            d.memory.lease = d.memory.lease.asks(d.seen);
         }
         if (asks) {
             Decision request = new Decision.AskConsent(Rule.ASK_CONSENT, others, lasts, majority);
@@ -142,8 +146,8 @@ public record OutageRules(DecisionContext d, String problem) {
         if (!isConsentedTo(list, lasts, majority)) {
             return null;
         }
-        LeaseState.consented(d, lasts);
-        Duration again = DecisionContext.shorter(d.loopWait(), d.effectiveTtl().dividedBy(4));
+        d.memory.lease = d.memory.lease.consented(d.seen, lasts);
+        Duration again = Durations.shorter(d.loopWait(), d.effectiveTtl().dividedBy(4));
         return d.holdFor(again, Rule.LEADS_BY_CONSENT, problem);
     }
 
@@ -177,9 +181,9 @@ public record OutageRules(DecisionContext d, String problem) {
     // ---- stopping
 
     private Decision stop(Duration left) {
-        RewindState.suspect(d);
+        d.memory.rewind = d.memory.rewind.suspect();
         if (d.memory.steppingDown == null) {
-            SteppingDown.begin(d, SteppingDown.Why.STORE_SILENT);
+            Demotion.begin(d, SteppingDown.Why.STORE_SILENT);
         }
         boolean stopping =
                 d.seen.runs(Stop.class) || d.seen.postgres() instanceof LocalPostgres.Stopping;
@@ -192,10 +196,10 @@ public record OutageRules(DecisionContext d, String problem) {
                         ? LeaseMargins.GUARD.plus(LeaseMargins.fastStop(d.effectiveTtl()))
                         : LeaseMargins.GUARD;
         if (left.compareTo(last) <= 0 || (d.seen.task() instanceof TaskView.Running && !stopping)) {
-            return d.fence(Rule.FENCE_AT_EDGE, problem);
+            return Demotion.fence(d, Rule.FENCE_AT_EDGE, problem);
         }
         if (stopping) {
-            Duration again = DecisionContext.shorter(left.minus(last), Duration.ofMillis(200));
+            Duration again = Durations.shorter(left.minus(last), Duration.ofMillis(200));
             return d.holdFor(again, Rule.STOPS_BEFORE_EDGE);
         }
         Duration limit = LeaseMargins.fastStop(d.effectiveTtl());

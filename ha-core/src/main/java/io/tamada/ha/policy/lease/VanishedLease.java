@@ -1,23 +1,17 @@
 package io.tamada.ha.policy.lease;
 
-import io.tamada.ha.dcs.DcsCapabilities;
-import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
-import io.tamada.ha.model.LeaderKey;
-import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.LeaseMargins;
-import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.election.ElectionState;
 import io.tamada.ha.policy.election.Heartbeat;
-import io.tamada.ha.policy.election.LeaderProbe;
+import io.tamada.ha.policy.election.LeaderProbeRules;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Handles a leader key that disappears before lease expiry, because it was deleted, its lease was
@@ -31,61 +25,6 @@ public final class VanishedLease {
     private static final Duration SOON = Duration.ofMillis(100);
 
     private VanishedLease() {}
-
-    /// Returns until when this primary may keep running if its key disappears; 0 for never.
-    static long grace(DecisionContext d, ClusterView view) {
-        long until = d.memory.lease.graceUntilNanos();
-        HeldLease lease = d.seen.lease();
-        boolean stays = d.memory.steppingDown == null;
-        if (lease != null && view.leader().isHeldBy(d.me())) {
-            until = isPublished(d.seen) && allOthersWait(d, view) && stays ? lease.edgeNanos() : 0;
-        } else if (lease == null && (d.anotherLeads(view) || !stays)) {
-            until = 0;
-        }
-        return d.seen.postgres().mayAcceptWrites() && until - d.seen.now() > 0 ? until : 0;
-    }
-
-    /// Whether renewals are published. If each member measures the ttl itself, no lease can end
-    /// early.
-    public static boolean isPublished(Observation seen) {
-        return seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE;
-    }
-
-    /// Patroni and earlier releases acquire a free key immediately.
-    private static boolean allOthersWait(DecisionContext d, ClusterView view) {
-        return Stream.concat(
-                        view.members().keySet().stream(),
-                        view.failsafe().value().members().keySet().stream())
-                .filter(name -> !name.equals(d.me()))
-                .map(view::member)
-                .allMatch(member -> member != null && member.waitsForLease());
-    }
-
-    public static @Nullable Heartbeat heartbeat(DecisionContext d, ClusterView view) {
-        Heartbeat last = d.memory.cluster.heartbeat();
-        long now = d.seen.now();
-        MemberName holder = view.isLeaderless() && last != null ? last.holder() : view.leaderName();
-        if (holder == null || holder.equals(d.me())) {
-            return null;
-        }
-        MemberStatus member = view.member(holder);
-        Heartbeat known = last != null && last.holder().equals(holder) ? last : null;
-        if (member != null) {
-            String renewal = member.leaseRenewal();
-            if (renewal == null) {
-                return null;
-            }
-            if (known == null || !known.renewal().equals(renewal)) {
-                known = new Heartbeat(holder, null, renewal, member.leaseTtl(), now, now, null);
-            }
-        }
-        if (known == null) {
-            return null;
-        }
-        return view.leader() instanceof LeaderKey.HeldBy key
-                ? known.held(key.session(), now)
-                : known.vanished(now);
-    }
 
     /// Makes a candidate wait before it stops its WAL receiver, because the holder's commits may be
     /// waiting for that receiver.
@@ -107,17 +46,17 @@ public final class VanishedLease {
                         || left.compareTo(LeaseMargins.peerTimeout(d.seen.settings().timings()))
                                 > 0;
         boolean hasProbed = !d.notYet(Rule.PROBE_LEADER);
-        Decision probe = (waits && mayProbe) || hasProbed ? LeaderProbe.decide(d, view) : null;
+        Decision probe = (waits && mayProbe) || hasProbed ? LeaderProbeRules.decide(d, view) : null;
         if (!waits) {
             return null;
         }
         // Election timeouts are measured from the start of the election.
-        ElectionState.racesSince(d, d.seen.now());
-        Duration again =
-                DecisionContext.shorter(left, holder != null ? SOON : Duration.ofSeconds(1));
+        d.memory.election = d.memory.election.racesSince(d.seen.now());
+        Duration again = Durations.shorter(left, holder != null ? SOON : Duration.ofSeconds(1));
         return probe != null
                 ? probe
-                : d.holdFor(LeaderProbe.limit(d, again), Rule.WAIT_FOR_LEASE_END, last.holder());
+                : d.holdFor(
+                        LeaderProbeRules.limit(d, again), Rule.WAIT_FOR_LEASE_END, last.holder());
     }
 
     /// Returns the latest time by which the holder's lease guard has stopped its server.

@@ -14,12 +14,12 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.election.Candidates;
-import io.tamada.ha.policy.election.ElectionRules;
+import io.tamada.ha.policy.election.FailoverRequests;
+import io.tamada.ha.policy.election.FailsafeMembers;
 import io.tamada.ha.port.PeerClient.Consent;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ public final class Votes {
         FailsafeList list = view.failsafe().value();
         Duration lasts = list.promise();
         if (lasts != null && isCertain(d, view)) {
-            LeaseState.asks(d);
+            d.memory.lease = d.memory.lease.asks(d.seen);
         } else if (lasts != null) {
             Map<MemberName, Consent> answers = d.seen.evidence().consents();
             if (answers == null) {
@@ -50,8 +50,9 @@ public final class Votes {
                 return null;
             }
         }
-        FailsafeListState.asksUnder(
-                d, FailsafeListRules.isInForce(d, list) ? view.failsafe().revision() : null);
+        d.memory.failsafeList =
+                d.memory.failsafeList.asksUnder(
+                        FailsafeListRules.isInForce(d, list) ? view.failsafe().revision() : null);
         return d.acquire(rule, LeaseRequest.Mode.IF_FREE);
     }
 
@@ -66,24 +67,6 @@ public final class Votes {
         return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.effectiveTtl()).toNanos();
     }
 
-    /// Whether all other members in the list responded in this HA cycle as standbys, or stopped
-    /// their server when they last held the lease.
-    public static boolean allOthersFollow(DecisionContext d, ClusterView view) {
-        return allOthersFollow(view, d.me(), name -> Candidates.answerOf(d, name));
-    }
-
-    /// The same for any member, by these answers.
-    public static boolean allOthersFollow(
-            ClusterView view, MemberName member, Function<MemberName, PeerAnswer> answers) {
-        FailsafeList list = view.failsafe().value();
-        return list.members().keySet().stream()
-                .filter(name -> !name.equals(member))
-                .allMatch(name ->
-                        answers.apply(name) instanceof PeerAnswer.Answered a
-                                ? a.inRecovery()
-                                : FailsafeListRules.hasStopped(list, name));
-    }
-
     /// After a leader has noted its stop, answers take the place of votes, which agents that have
     /// just started cannot give.
     ///
@@ -92,7 +75,7 @@ public final class Votes {
         FailsafeList list = view.failsafe().value();
         if (!list.needsVotes()
                 || list.members().keySet().stream()
-                        .noneMatch(name -> FailsafeListRules.hasStopped(list, name))) {
+                        .noneMatch(name -> FailsafeMembers.hasStopped(list, name))) {
             return null;
         }
         return d.askMissing(Rule.ASK_FAILSAFE_MEMBERS, Candidates.failsafePeers(view, d.me()));
@@ -102,7 +85,7 @@ public final class Votes {
     /// requested a failover to this member.
     private static boolean isOverruled(DecisionContext d, ClusterView view) {
         return d.seen.settings().failsafe() == FailsafeMode.OFF
-                && ElectionRules.dueRequest(view, d) instanceof FailoverRequest.Failover request
+                && FailoverRequests.dueRequest(d, view) instanceof FailoverRequest.Failover request
                 && d.me().equals(request.target());
     }
 
@@ -116,7 +99,7 @@ public final class Votes {
                                 !(d.answerOf(p.name()) instanceof PeerAnswer.Silent)
                                         || hasOnlyAnAgent(view.member(p.name())))
                         .collect(Collectors.toSet());
-        LeaseState.asks(d);
+        d.memory.lease = d.memory.lease.asks(d.seen);
         return d.said(
                 new Decision.AskVotes(Rule.ASK_VOTES, voters, lasts), Decision.namesOf(voters));
     }
@@ -154,5 +137,9 @@ public final class Votes {
         FailsafeList list = view.failsafe().value();
         return d.holdFor(
                 Duration.ofMillis(500), Rule.TOO_FEW_VOTES, list.majority(), list.members().size());
+    }
+
+    public static boolean allOthersFollow(DecisionContext d, ClusterView view) {
+        return FailsafeMembers.allOthersFollow(view, d.me(), name -> Candidates.answerOf(d, name));
     }
 }

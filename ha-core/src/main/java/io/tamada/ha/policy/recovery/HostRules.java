@@ -1,19 +1,16 @@
 package io.tamada.ha.policy.recovery;
 
-import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.HostFault;
-import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PeerAnswer;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.leader.SuccessionRules;
+import io.tamada.ha.policy.lease.Demotion;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Rules for a stopped server that the agent cannot examine or start because of a [HostFault].
 /// Nothing is known to be wrong with the data, so a leader has time to get over the fault.
 public final class HostRules {
-    private static final AlarmCode HOST_FAULT = AlarmCode.critical("host_fault");
-    private static final Duration SOON = Duration.ofMillis(500);
 
-    /// A program is often slow for a moment, as after a crash.
-    private static final Duration LASTING = Duration.ofSeconds(10);
+    private static final Duration SOON = Duration.ofMillis(500);
 
     /// The timeout of `pg_controldata`, after which it is not merely slow.
     private static final Duration UNREADABLE_MAX = Duration.ofSeconds(30);
@@ -51,7 +45,7 @@ public final class HostRules {
         }
         SteppingDown down = d.memory.steppingDown;
         if (down != null && !needsControlFile(down.why())) {
-            return SteppingDown.release(d, Rule.RELEASE_HOST_FAULT, null, fault.problem());
+            return Demotion.release(d, Rule.RELEASE_HOST_FAULT, null, fault.problem());
         }
         Duration limit = down != null ? d.startTimeout() : d.seen.settings().primaryStartTimeout();
         if (d.paused() || fault.elapsed().compareTo(limit) < 0) {
@@ -82,9 +76,9 @@ public final class HostRules {
         }
         if (d.memory.steppingDown == null) {
             // A switchover stays one, so that this member resumes if no other takes over.
-            SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);
+            Demotion.begin(d, SteppingDown.Why.FAILED_POSTGRES);
         }
-        return SteppingDown.release(d, Rule.RELEASE_HOST_FAULT, sent, fault.problem());
+        return Demotion.release(d, Rule.RELEASE_HOST_FAULT, sent, fault.problem());
     }
 
     /// Whether it depends on the end of the WAL who may lead next.
@@ -92,18 +86,5 @@ public final class HostRules {
         return why == SteppingDown.Why.SWITCHOVER
                 || why == SteppingDown.Why.STALLED_PROMOTION
                 || why == SteppingDown.Why.DEMOTE_CLUSTER;
-    }
-
-    /// Returns the alarm; null unless the fault lasts or has made a start fail.
-    static @Nullable Problem problem(Observation seen) {
-        HostFault fault = seen.hostFault();
-        boolean startFailed =
-                seen.postgres() instanceof LocalPostgres.Stopped stopped
-                        && stopped.lastFailure() != null;
-        return fault != null && (startFailed || fault.elapsed().compareTo(LASTING) >= 0)
-                ? HOST_FAULT.problem(
-                        fault.problem(),
-                        "check the host's load, free space and limits, and restart the agent if Java was updated; the data is not known to be damaged")
-                : null;
     }
 }

@@ -4,6 +4,7 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.HostFault;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MemberStatus;
@@ -21,8 +22,8 @@ import io.tamada.ha.policy.leader.SiteHandover;
 import io.tamada.ha.policy.slots.ForeignSlots;
 import io.tamada.ha.policy.slots.LostSlots;
 import io.tamada.ha.policy.slots.MemberWal;
-import io.tamada.ha.policy.standby.MissingWalRules;
 import io.tamada.ha.policy.sync.ApplicationNameConflicts;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -32,6 +33,14 @@ import org.jspecify.annotations.Nullable;
 public final class Problems {
 
     private static final String UNAUTHORIZED = "this server was promoted without the leader lease";
+
+    private static final AlarmCode HOST_FAULT = AlarmCode.critical("host_fault");
+
+    /// A program is often slow for a moment, as after a crash.
+    private static final Duration LASTING = Duration.ofSeconds(10);
+
+    /// If WAL is missing again this soon, another reinitialization would not help.
+    private static final Duration CLONE_AGAIN = Duration.ofHours(1);
 
     private Problems() {}
 
@@ -88,7 +97,7 @@ public final class Problems {
                     "check postgresql.data_dir and its volume; if they are right, "
                             + Replacement.ofDamaged(seen));
         }
-        Problem host = HostRules.problem(seen);
+        Problem host = ofHost(seen);
         if (host != null) {
             return host;
         }
@@ -128,7 +137,7 @@ public final class Problems {
         String remedy =
                 seen.lease() != null
                         ? "reinitialize another member of this standby cluster and switch over to it"
-                        : MissingWalRules.mayClone(seen, clonedNanos)
+                        : mayCloneForWal(seen, clonedNanos)
                                 ? "wait for the agent to reinitialize this member automatically, or run: "
                                         + Replacement.command(seen)
                                 : "reinitialize this member with: " + Replacement.command(seen);
@@ -180,8 +189,8 @@ public final class Problems {
 
     /// Returns the storage problem; null if the storage is usable.
     public static @Nullable Problem ofStorage(Observation seen) {
-        StorageFault fault = seen.storage();
-        return fault != null && fault.isCertain(seen.settings().timings().ttl())
+        StorageFault fault = StorageFaults.certain(seen);
+        return fault != null
                 ? AlarmCode.STORAGE_FAULT.problem(
                         fault.problem(), "repair the storage, and the member rejoins")
                 : null;
@@ -268,5 +277,27 @@ public final class Problems {
 
     public static boolean mayCloneAfterFailure(Observation seen) {
         return seen.me().removeDataOnRewindFailure() || seen.me().removeDataOnDivergedTimelines();
+    }
+
+    /// Returns the alarm; null unless the fault lasts or has made a start fail.
+    private static @Nullable Problem ofHost(Observation seen) {
+        HostFault fault = seen.hostFault();
+        boolean startFailed =
+                seen.postgres() instanceof LocalPostgres.Stopped stopped
+                        && stopped.lastFailure() != null;
+        return fault != null && (startFailed || fault.elapsed().compareTo(LASTING) >= 0)
+                ? HOST_FAULT.problem(
+                        fault.problem(),
+                        "check the host's load, free space and limits, and restart the agent if Java was updated; the data is not known to be damaged")
+                : null;
+    }
+
+    /// Whether the configuration allows replacing the data, and it was not replaced recently.
+    ///
+    /// @param clonedNanos when it was last replaced
+    public static boolean mayCloneForWal(Observation seen, @Nullable Long clonedNanos) {
+        return seen.me().removeDataOnMissingWal()
+                && seen.lease() == null
+                && (clonedNanos == null || seen.now() - clonedNanos >= CLONE_AGAIN.toNanos());
     }
 }

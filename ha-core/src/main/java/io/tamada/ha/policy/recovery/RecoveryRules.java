@@ -10,14 +10,13 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.election.ElectionState;
-import io.tamada.ha.policy.election.OutdatedDcs;
-import io.tamada.ha.policy.leader.Handover;
+import io.tamada.ha.policy.agent.CommonRules;
+import io.tamada.ha.policy.leader.HandoverRules;
 import io.tamada.ha.policy.leader.LeaderRules;
-import io.tamada.ha.policy.leader.LeaderState;
 import io.tamada.ha.policy.leader.StalledPromotion;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.leader.SuccessionRules;
+import io.tamada.ha.policy.lease.Demotion;
 import io.tamada.ha.policy.standby.SharedHistory;
 import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.port.PostgresTask;
@@ -59,7 +58,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             // Complete the request. The agent stopped the server for it, not an operator.
             return d.first(() -> steppingDown(down), this::following);
         }
-        SteppingDown.end(d);
+        d.memory.steppingDown = null;
         if (d.mayRelease(Rule.RELEASE_DOWN_IN_PAUSE)) {
             return d.release(Rule.RELEASE_DOWN_IN_PAUSE, d.published());
         }
@@ -77,9 +76,9 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     private @Nullable Decision steppingDown(SteppingDown down) {
         if (down.why() == SteppingDown.Why.STALLED_PROMOTION && d.seen.lease() != null) {
             if (StalledPromotion.hasEndedRecovery(stopped)) {
-                SteppingDown.end(d);
-                LeaderState.replacesSyncKey(d, null);
-                ElectionState.staysOut(d, false);
+                d.memory.steppingDown = null;
+                d.memory.leader = d.memory.leader.replacesSyncKey(null);
+                d.memory.election = d.memory.election.staysOut(d.seen, false);
                 return null;
             }
             Decision restore = StalledPromotion.restoreSyncKey(d, view);
@@ -87,24 +86,23 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
                 return restore;
             }
         }
-        Decision unverified = Handover.verify(d, view, down);
+        Decision unverified = HandoverRules.verify(d, view, down);
         if (unverified != null) {
             return unverified;
         }
         if (d.mayRelease(Rule.RELEASE_STEPPING_DOWN)) {
-            return SteppingDown.release(d, Rule.RELEASE_STEPPING_DOWN, d.published());
+            return Demotion.release(d, Rule.RELEASE_STEPPING_DOWN, d.published());
         }
-        RewindState.suspect(d);
+        d.memory.rewind = d.memory.rewind.suspect();
         long since = down.releasedAtNanos() != null ? down.releasedAtNanos() : down.sinceNanos();
         MemberName leader = view.leaderName();
         // A standby that gave up an unverified lease is a candidate, and may be the only one.
-        boolean candidate =
-                down.why() == SteppingDown.Why.LEASE_LOST && !OutdatedDcs.isPrimaryData(stopped);
+        boolean candidate = down.why() == SteppingDown.Why.LEASE_LOST && !d.seen.hasPrimaryData();
         boolean waits = leader == null ? !candidate : leader.equals(d.me());
         if (waits && !d.hasElapsed(since, SUCCESSION)) {
             return d.holdFor(SOON, Rule.WAIT_FOR_SUCCESSOR);
         }
-        SteppingDown.end(d);
+        d.memory.steppingDown = null;
         return null;
     }
 
@@ -121,9 +119,9 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             return again();
         }
         boolean releases = d.seen.hostFault() == null && d.mayRelease(Rule.RELEASE_CANNOT_START);
-        StartState.failureHandled(d, !releases);
+        d.memory.start = d.memory.start.failureHandled(d.seen, !releases);
         if (releases) {
-            RewindState.suspect(d);
+            d.memory.rewind = d.memory.rewind.suspect();
             return d.release(Rule.RELEASE_CANNOT_START, d.published());
         }
 
@@ -145,7 +143,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     // ---- holding the lease
 
     private Decision leading() {
-        Decision delay = StartAttempts.delay(d);
+        Decision delay = CommonRules.delayStart(d);
         if (delay != null) {
             return d.first(() -> handOver(SuccessionRules.anyNear(d, view)), () -> delay);
         }
@@ -170,9 +168,13 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         if (d.standbyCluster()) {
             return d.first(
                     () -> repair(null),
-                    () -> d.startStandby(Rule.START_STANDBY_LEADER, d.upstream(view, null), true));
+                    () ->
+                            d.startStandby(
+                                    Rule.START_STANDBY_LEADER,
+                                    Upstreams.wanted(d, view, null),
+                                    true));
         }
-        RewindState.trust(d);
+        d.memory.rewind = d.memory.rewind.trust();
         return d.startStandby(Rule.START_TO_PROMOTE, Upstream.none(), false);
     }
 
@@ -182,11 +184,11 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         return switch (successors) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ -> {
-                SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);
+                Demotion.begin(d, SteppingDown.Why.FAILED_POSTGRES);
                 // Single-user recovery would write past the fork point and force a rewind. Skip it,
                 // unless a standby could replay the new timeline from an archive over these pages.
-                StartState.skipsCrashRecovery(d, !d.seen.data().readsArchive());
-                yield SteppingDown.release(d, Rule.RELEASE_CRASHED, null);
+                d.memory.start = d.memory.start.skipsCrashRecovery(!d.seen.data().readsArchive());
+                yield Demotion.release(d, Rule.RELEASE_CRASHED, null);
             }
             case SuccessionRules.Answer.No(String reason) ->
                     d.pass("no immediate failover: " + reason);
@@ -198,11 +200,11 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     private Decision following() {
 
         MemberName leader = view.leaderName();
-        Decision repair = d.firstIfAny(() -> repair(leader), () -> StartAttempts.delay(d));
+        Decision repair = d.firstIfAny(() -> repair(leader), () -> CommonRules.delayStart(d));
         if (repair != null) {
             return repair;
         }
-        Upstream wanted = d.upstream(view, leader);
+        Upstream wanted = Upstreams.wanted(d, view, leader);
         // pg_rewind leaves no label if it has found nothing to do, which does not refute the
         // comparison.
         boolean unchanged =
@@ -227,7 +229,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     /// @param leader null for the leader of a standby cluster
     private @Nullable Decision repair(@Nullable MemberName leader) {
         if (needsCrashRecovery()) {
-            StartState.skipsCrashRecovery(d, true);
+            d.memory.start = d.memory.start.skipsCrashRecovery(true);
             return d.begin(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
         }
         boolean known =
@@ -235,7 +237,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
                         ? SharedHistory.isEvident(d, view)
                         : d.memory.rewind.wasExecuted();
         if (!known && !d.memory.rewind.isOpen()) {
-            RewindState.suspect(d);
+            d.memory.rewind = d.memory.rewind.suspect();
         }
         return RewindRules.decide(d, view, leader);
     }

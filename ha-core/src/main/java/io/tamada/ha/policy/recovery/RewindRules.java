@@ -10,8 +10,6 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.agent.WaitState;
-import io.tamada.ha.policy.election.LeaderProbe;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.leader.SiteHandover;
@@ -70,7 +68,7 @@ public final class RewindRules {
         if (source instanceof Upstream.Remote(StandbyCluster remote) && remote.host() == null) {
             // The source cluster is known only by its archive, so there is no server to compare
             // with or wait for.
-            RewindState.trust(d);
+            d.memory.rewind = d.memory.rewind.trust();
             return null;
         }
         if (!canAnswer(view, source)) {
@@ -78,16 +76,16 @@ public final class RewindRules {
         }
         if (Timelines.conflictsWithLeader(d.seen)) {
             String reason = "the same timeline number comes from different promotions";
-            RewindState.found(d, new RewindState.Needed(reason, false));
+            d.memory.rewind = new RewindState.Needed(reason, false);
             return null;
         }
         if (source instanceof Upstream.Member
                 && d.seen.postgres() instanceof LocalPostgres.Standby standby) {
             if (Timelines.isOnLeadersBranch(view, d.seen.data().lineage(), standby)) {
-                RewindState.found(d, new RewindState.NotNeeded());
+                d.memory.rewind = new RewindState.NotNeeded();
                 return null;
             }
-            if (LeaderProbe.isOverdue(d)) {
+            if (d.memory.cluster.isLeaderOverdue(d.seen)) {
                 // A login to a lost host would block this member during the election.
                 return d.pass(UNDECIDED + "the leader has stopped renewing its lease");
             }
@@ -96,16 +94,16 @@ public final class RewindRules {
             return d.said(new Decision.Compare(Rule.COMPARE_WITH_LEADER, source));
         }
         switch (d.seen.evidence().divergence()) {
-            case Divergence.None _ -> RewindState.found(d, new RewindState.NotNeeded());
+            case Divergence.None _ -> d.memory.rewind = new RewindState.NotNeeded();
             // pg_rewind cannot work on a backup that has not been recovered.
             case Divergence.Diverged(String reason, _)
                     when d.seen.postgres() instanceof LocalPostgres.Stopped s && s.backupLabel() ->
                     d.because("the backup must be recovered first: " + reason);
             case Divergence.Diverged(String reason, boolean rewindable) -> {
                 boolean repairable = rewindable && !Problems.isOnLaterTimeline(d.seen);
-                RewindState.found(d, new RewindState.Needed(reason, repairable));
+                d.memory.rewind = new RewindState.Needed(reason, repairable);
                 // The waits for the repair count from here, and not from the election.
-                WaitState.waits(d, false);
+                d.memory.waits = d.memory.waits.waits(d.seen, false);
             }
             // The standby may start. It can be compared afterwards, and is harmless until then.
             case Divergence.Undecided(String problem) -> d.because(UNDECIDED + problem);
@@ -122,7 +120,9 @@ public final class RewindRules {
         d.because(UNDECIDED + problem);
         Long since = d.memory.waits.waiting();
         Duration again = d.hasLasted(since, USUAL_PROMOTION) ? SOON : VERY_SOON;
-        return d.seen.postgres().isUp() || d.hasLasted(since, PROMOTION) || LeaderProbe.isOverdue(d)
+        return d.seen.postgres().isUp()
+                        || d.hasLasted(since, PROMOTION)
+                        || d.memory.cluster.isLeaderOverdue(d.seen)
                 ? null
                 : d.holdFor(again, Rule.DIVERGENCE_UNKNOWN, problem);
     }

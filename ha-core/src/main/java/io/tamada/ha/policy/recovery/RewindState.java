@@ -2,7 +2,7 @@ package io.tamada.ha.policy.recovery;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observed;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import org.jspecify.annotations.Nullable;
@@ -56,63 +56,59 @@ public sealed interface RewindState {
     }
 
     /// The data may have WAL that the next leader lacks.
-    static void suspect(DecisionContext d) {
-        found(d, new Check());
+    default RewindState suspect() {
+        return new Check();
     }
 
     /// The data is new, or is that of the next leader.
-    static void trust(DecisionContext d) {
-        found(d, new Unsuspected());
-    }
-
-    static void found(DecisionContext d, RewindState state) {
-        d.memory.rewind = state;
+    default RewindState trust() {
+        return new Unsuspected();
     }
 
     /// Forgets a rewind once the standby streams, and everything after a pause, in which the
     /// operator may have replaced the data.
-    static void beginCycle(DecisionContext d) {
-        boolean streams = d.seen.postgres() instanceof LocalPostgres.Standby s && s.isStreaming();
-        if ((streams && d.memory.rewind.wasExecuted())
-                || (d.memory.agent.wasPaused() && !d.paused())) {
-            trust(d);
-        }
+    default RewindState beginCycle(Observed seen, boolean wasPaused) {
+        boolean streams = seen.postgres() instanceof LocalPostgres.Standby s && s.isStreaming();
+        return (streams && wasExecuted()) || (wasPaused && !seen.paused()) ? trust() : this;
     }
 
     /// The next primary may continue the history that the last one had abandoned.
-    static void update(DecisionContext d, ClusterView view) {
-        ClusterView before = d.memory.cluster.lastHealthy();
-        if (d.memory.rewind.divergence() != null
-                && !d.memory.rewind.isForGood()
-                && before != null
-                && view.timeline() > before.timeline()
-                && !view.isLeaderless()) {
-            suspect(d);
-        }
+    default RewindState update(ClusterView view, @Nullable ClusterView before) {
+        return divergence() != null
+                        && !isForGood()
+                        && before != null
+                        && view.timeline() > before.timeline()
+                        && !view.isLeaderless()
+                ? suspect()
+                : this;
     }
 
-    static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {
+    default RewindState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
         // A running standby shows the end of its WAL more exactly than its files did.
         boolean started =
                 task instanceof PostgresTask.StartStandby
                         && result.succeeded()
-                        && d.memory.rewind instanceof Needed(_, boolean rewindable)
+                        && this instanceof Needed(_, boolean rewindable)
                         && rewindable;
         if (started || task instanceof PostgresTask.CrashRecovery) {
-            suspect(d);
-        } else if (StartState.isCopy(task) && !keptData(d, result)) {
-            trust(d);
-        } else if (task instanceof PostgresTask.Rewind && result.succeeded()) {
-            found(d, new Rewound());
-        } else if (task instanceof PostgresTask.Rewind
-                && result instanceof TaskResult.Failed(String problem, boolean retry)
-                && !retry) {
-            found(d, new Failed(problem));
+            return suspect();
         }
+        if (StartState.isCopy(task) && !keptData(seen, result)) {
+            return trust();
+        }
+        if (!(task instanceof PostgresTask.Rewind)) {
+            return this;
+        }
+        if (result.succeeded()) {
+            return new Rewound();
+        }
+        return result instanceof TaskResult.Failed(String problem, boolean retry) && !retry
+                ? new Failed(problem)
+                : this;
     }
 
     /// Whether a copy was refused, so that the old data and its known state remain.
-    static boolean keptData(DecisionContext d, TaskResult copy) {
-        return !copy.succeeded() && !(d.seen.postgres() instanceof LocalPostgres.NoData);
+    static boolean keptData(Observed seen, TaskResult copy) {
+        return !copy.succeeded() && !(seen.postgres() instanceof LocalPostgres.NoData);
     }
 }

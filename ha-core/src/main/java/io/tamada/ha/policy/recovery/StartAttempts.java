@@ -4,10 +4,7 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
-import io.tamada.ha.policy.Decision;
-import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.Observation;
-import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.Observed;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -23,46 +20,26 @@ public record StartAttempts(int count, long lastNanos, @Nullable Revision config
     private static final long DELAY_FIRST_SECONDS = 4;
     private static final long DELAY_MAX_SECONDS = 30;
 
-    static StartAttempts oneMore(Observation seen, @Nullable StartAttempts before) {
+    static StartAttempts oneMore(Observed seen, @Nullable StartAttempts before) {
         return new StartAttempts(
                 before == null ? 1 : before.count + 1, seen.now(), configuration(seen));
     }
 
-    private static @Nullable Revision configuration(Observation seen) {
+    private static @Nullable Revision configuration(Observed seen) {
         var config = seen.viewOrEmpty().config();
         return config == null ? null : config.revision();
     }
 
     /// Whether the server has stayed up, or a new configuration may have removed the cause.
-    boolean areOver(Observation seen) {
+    boolean areOver(Observed seen) {
         Revision now = configuration(seen);
         return (now != null && !now.equals(configuration))
                 || (seen.postgres().running() != null
                         && seen.now() - lastNanos >= STAYED_UP.toNanos());
     }
 
-    /// Delays the next start, for twice as long each time.
-    ///
-    /// @return null if the server may be started
-    public static @Nullable Decision delay(DecisionContext d) {
-        StartAttempts attempts = d.memory.start.attempts();
-        if (attempts == null || attempts.count < WITHOUT_DELAY) {
-            return null;
-        }
-        long seconds =
-                Math.min(
-                        DELAY_MAX_SECONDS,
-                        DELAY_FIRST_SECONDS << Math.min(attempts.count - WITHOUT_DELAY, 8));
-        return d.hasElapsed(attempts.lastNanos, Duration.ofSeconds(seconds))
-                ? null
-                : d.holdFor(
-                        Duration.ofSeconds(2),
-                        Rule.START_FAILED,
-                        attempts.text() + ", so the next one is delayed by " + seconds + " s");
-    }
-
     /// A start that fails has its own alarm, with the server's error.
-    static @Nullable Problem problem(Observation seen, @Nullable StartAttempts attempts) {
+    static @Nullable Problem problem(Observed seen, @Nullable StartAttempts attempts) {
         return attempts != null
                         && attempts.count >= WITHOUT_DELAY
                         && seen.postgres() instanceof LocalPostgres.Stopped stopped
@@ -75,5 +52,19 @@ public record StartAttempts(int count, long lastNanos, @Nullable Revision config
 
     private String text() {
         return "PostgreSQL has not stayed up after " + count + " starts";
+    }
+
+    /// Returns why the next start must wait; null if it need not.
+    public @Nullable String delay(Observed seen) {
+        if (count < WITHOUT_DELAY) {
+            return null;
+        }
+        long seconds =
+                Math.min(
+                        DELAY_MAX_SECONDS,
+                        DELAY_FIRST_SECONDS << Math.min(count - WITHOUT_DELAY, 8));
+        return seen.hasElapsed(lastNanos, Duration.ofSeconds(seconds))
+                ? null
+                : text() + ", so the next one is delayed by " + seconds + " s";
     }
 }

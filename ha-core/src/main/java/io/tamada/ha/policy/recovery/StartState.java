@@ -1,6 +1,6 @@
 package io.tamada.ha.policy.recovery;
 
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observed;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -26,93 +26,64 @@ public record StartState(
 
     public static final StartState NONE = new StartState(false, null, false, null, false, null);
 
-    public static void beginCycle(DecisionContext d) {
-        StartState s = d.memory.start;
-        if (d.seen.postgres().running() != null) {
+    public StartState beginCycle(Observed seen) {
+        StartState next = this;
+        if (seen.postgres().running() != null) {
             // A running task may have yet to stop the server.
-            d.memory.start =
-                    d.seen.task() instanceof TaskView.Running
-                            ? new StartState(false, null, false, s.timeout, s.owed, s.attempts)
+            next =
+                    seen.task() instanceof TaskView.Running
+                            ? new StartState(false, null, false, timeout, owed, attempts)
                             : NONE;
         }
-        count(d, s.attempts == null || s.attempts.areOver(d.seen) ? null : s.attempts);
+        return next.count(attempts == null || attempts.areOver(seen) ? null : attempts);
     }
 
-    public static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {
-        StartState s = d.memory.start;
+    public StartState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
         boolean ok = result.succeeded();
+        StartState next = this;
         if (isStart(task)) {
-            boolean owed = s.owed && result instanceof TaskResult.Failed;
-            d.memory.start =
+            boolean stillOwed = owed && result instanceof TaskResult.Failed;
+            next =
                     new StartState(
-                            !ok, s.failedNanos, s.crashRecoveryTried, s.timeout, owed, s.attempts);
+                            !ok, failedNanos, crashRecoveryTried, timeout, stillOwed, attempts);
         } else if (ok && (isCopy(task) || task instanceof PostgresTask.Rewind)) {
-            owe(d);
+            next = owe();
         }
         if (task instanceof PostgresTask.StartPrimary
                 || task instanceof PostgresTask.StartStandby) {
             // A server that the host did not let start has not failed to stay up.
-            count(
-                    d,
-                    !ok && d.seen.hostFault() != null
-                            ? s.attempts
-                            : StartAttempts.oneMore(d.seen, s.attempts));
-        } else if (ok
-                && !(task instanceof PostgresTask.CrashRecovery
-                        || task instanceof PostgresTask.Promote)) {
-            // The server was stopped on purpose, or has other data.
-            count(d, null);
+            return !ok && seen.hostFault() != null
+                    ? next
+                    : next.count(StartAttempts.oneMore(seen, attempts));
         }
+        // The server was stopped on purpose, or has other data.
+        return ok
+                        && !(task instanceof PostgresTask.CrashRecovery
+                                || task instanceof PostgresTask.Promote)
+                ? next.count(null)
+                : next;
     }
 
-    private static void count(DecisionContext d, @Nullable StartAttempts attempts) {
-        StartState s = d.memory.start;
-        d.memory.start =
-                new StartState(
-                        s.recovering,
-                        s.failedNanos,
-                        s.crashRecoveryTried,
-                        s.timeout,
-                        s.owed,
-                        attempts);
+    private StartState count(@Nullable StartAttempts attempts) {
+        return new StartState(recovering, failedNanos, crashRecoveryTried, timeout, owed, attempts);
     }
 
-    public static void owe(DecisionContext d) {
-        StartState s = d.memory.start;
-        d.memory.start =
-                new StartState(
-                        s.recovering,
-                        s.failedNanos,
-                        s.crashRecoveryTried,
-                        s.timeout,
-                        true,
-                        s.attempts);
+    public StartState owe() {
+        return new StartState(recovering, failedNanos, crashRecoveryTried, timeout, true, attempts);
     }
 
-    public static void requested(DecisionContext d, @Nullable Duration timeout) {
-        StartState s = d.memory.start;
-        d.memory.start =
-                new StartState(
-                        s.recovering,
-                        s.failedNanos,
-                        s.crashRecoveryTried,
-                        timeout,
-                        s.owed,
-                        s.attempts);
+    public StartState requested(@Nullable Duration timeout) {
+        return new StartState(recovering, failedNanos, crashRecoveryTried, timeout, owed, attempts);
     }
 
     /// @param delaysRetry false if the lease was released instead
-    static void failureHandled(DecisionContext d, boolean delaysRetry) {
-        StartState s = d.memory.start;
-        Long failed = delaysRetry ? Long.valueOf(d.seen.now()) : s.failedNanos;
-        d.memory.start =
-                new StartState(false, failed, s.crashRecoveryTried, s.timeout, s.owed, s.attempts);
+    public StartState failureHandled(Observed seen, boolean delaysRetry) {
+        Long failed = delaysRetry ? Long.valueOf(seen.now()) : failedNanos;
+        return new StartState(false, failed, crashRecoveryTried, timeout, owed, attempts);
     }
 
-    static void skipsCrashRecovery(DecisionContext d, boolean skips) {
-        StartState s = d.memory.start;
-        d.memory.start =
-                new StartState(s.recovering, s.failedNanos, skips, s.timeout, s.owed, s.attempts);
+    public StartState skipsCrashRecovery(boolean skips) {
+        return new StartState(recovering, failedNanos, skips, timeout, owed, attempts);
     }
 
     public static boolean isStart(PostgresTask task) {

@@ -4,11 +4,10 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.leader.LeaderRules;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.leader.SuccessionRules;
+import io.tamada.ha.policy.lease.Demotion;
 import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -22,29 +21,17 @@ public final class StorageRules {
 
     private StorageRules() {}
 
-    /// Returns null while the storage is usable.
-    public static @Nullable StorageFault fault(DecisionContext d) {
-        StorageFault fault = d.seen.storage();
-        return fault != null && fault.isCertain(d.ttl()) ? fault : null;
-    }
-
-    /// Returns null while the data directory is that of the server.
-    static @Nullable StorageFault detachment(Observation seen) {
-        StorageFault fault = seen.storage();
-        return fault != null && fault.detached() ? fault : null;
-    }
-
     /// Hands over as soon as another member can take over. Until then the leader keeps running,
     /// because its storage may still serve reads and some writes.
     public static @Nullable Decision handOver(DecisionContext d, ClusterView view) {
-        StorageFault fault = fault(d);
+        StorageFault fault = StorageFaults.certain(d.seen);
         if (fault == null || !d.permits(Rule.HAND_OVER_STORAGE)) {
             return null;
         }
         return switch (SuccessionRules.anyNear(d, view)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ -> {
-                SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);
+                Demotion.begin(d, SteppingDown.Why.FAILED_POSTGRES);
                 var mode = fault.answers() ? Stop.Mode.FAST : Stop.Mode.IMMEDIATE;
                 var stop = new Stop(mode, false, STOP_LIMIT, Stop.Reason.DEMOTION);
                 yield d.begin(Rule.HAND_OVER_STORAGE, stop, fault.problem());
@@ -62,16 +49,16 @@ public final class StorageRules {
         if (!d.permits(Rule.STOP_DETACHED) || d.seen.lease() != null) {
             return null;
         }
-        RewindState.suspect(d);
+        d.memory.rewind = d.memory.rewind.suspect();
         return d.seen.postgres().mayAcceptWrites()
-                ? d.fence(Rule.FENCE_WITHOUT_LEASE)
-                : d.begin(Rule.STOP_DETACHED, LeaderRules.STOP_IMMEDIATELY, problem);
+                ? Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE)
+                : d.begin(Rule.STOP_DETACHED, Demotion.STOP_IMMEDIATELY, problem);
     }
 
     /// Keeps a stopped server down until its storage accepts writes again, because every start
     /// would crash.
     static @Nullable Decision down(DecisionContext d) {
-        StorageFault fault = fault(d);
+        StorageFault fault = StorageFaults.certain(d.seen);
         if (fault == null) {
             return null;
         }

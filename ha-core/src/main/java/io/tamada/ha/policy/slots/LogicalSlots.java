@@ -10,10 +10,10 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.agent.RestartTurn;
-import io.tamada.ha.policy.standby.StandbyState;
+import io.tamada.ha.policy.agent.RestartTurnRules;
 import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
@@ -48,7 +48,7 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         }
         SlotCopy attempt = attempt(missing, standby.server().postmasterStart());
         SlotCopy last = d.memory.standby.slotCopy();
-        boolean claimed = RestartTurn.isPending(d);
+        boolean claimed = d.memory.requests.awaitsRestartTurn();
         if (!claimed && last != null && !d.hasElapsed(last.atNanos(), pause(attempt))) {
             return d.pass(
                     "logical slots %s are missing; the next attempt to copy them is not due yet"
@@ -65,15 +65,15 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
                         leader.name());
             }
             if (result instanceof OrderResult.Failed(String problem)) {
-                StandbyState.copiesSlots(d, attempt);
+                d.memory.standby = d.memory.standby.copiesSlots(attempt);
                 return d.pass("logical slots %s cannot be copied: %s".formatted(missing, problem));
             }
         }
-        return RestartTurn.take(
+        return RestartTurnRules.take(
                 d,
                 view,
                 () -> {
-                    StandbyState.copiesSlots(d, attempt);
+                    d.memory.standby = d.memory.standby.copiesSlots(attempt);
                     return d.begin(
                             Rule.COPY_LOGICAL_SLOTS,
                             new PostgresTask.CopyLogicalSlots(source, missing),
@@ -96,7 +96,7 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
     /// One cycle, increasing with repeated restarts for the same slots.
     private Duration pause(SlotCopy attempt) {
         long cycles = 1L << Math.clamp(attempt.restarts() - 1, 0, 10);
-        return DecisionContext.shorter(d.loopWait().multipliedBy(cycles), PAUSE_MAX);
+        return Durations.shorter(d.loopWait().multipliedBy(cycles), PAUSE_MAX);
     }
 
     /// A copied slot is safe to use only after the leader retains, for this standby, what the copy

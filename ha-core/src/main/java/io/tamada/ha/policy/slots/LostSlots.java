@@ -9,7 +9,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Knowledge;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.port.SlotRecord;
@@ -48,7 +48,7 @@ public final class LostSlots {
                     boolean lost =
                             local == null
                                     ? hasExisted(seen, view, name)
-                                    : local.lost() && SlotPlanner.isOfKind(definition, local);
+                                    : local.lost() && SlotComparison.isOfKind(definition, local);
                     boolean applies =
                             definition instanceof SlotDefinition.Logical
                                     && !"standby".equals(definition.clusterType());
@@ -73,15 +73,16 @@ public final class LostSlots {
 
     /// Adds the logical slots that exist or have existed, but have no position to copy.
     public static void mark(
-            DecisionContext d,
+            Knowledge k,
             ClusterView view,
             LocalPostgres.Server server,
             Map<String, Lsn> positions) {
-        d.seen.settings()
+        k.seen()
+                .settings()
                 .permanentSlots()
                 .forEach((name, definition) -> {
                     SlotFacts local = server.slots().get(name);
-                    boolean known = local != null || hasExisted(d.seen, view, name);
+                    boolean known = local != null || hasExisted(k.seen(), view, name);
                     boolean usable = local != null && !local.lost() && positions.containsKey(name);
                     if (definition instanceof SlotDefinition.Logical && known && !usable) {
                         positions.put(name, Lsn.ZERO);

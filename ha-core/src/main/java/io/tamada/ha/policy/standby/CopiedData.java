@@ -37,7 +37,7 @@ public final class CopiedData {
     /// never be reached on a busy database.
     ///
     /// @return null unless a copy streams from the leader
-    static @Nullable Lsn target(Observation seen) {
+    public static @Nullable Lsn target(Observation seen) {
         return seen.facts().copied()
                         && seen.postgres() instanceof LocalPostgres.Standby own
                         && own.isStreaming()

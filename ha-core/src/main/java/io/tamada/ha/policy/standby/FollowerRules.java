@@ -10,14 +10,12 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.agent.CommonRules;
-import io.tamada.ha.policy.agent.RestartTurn;
-import io.tamada.ha.policy.agent.WaitState;
-import io.tamada.ha.policy.election.ElectionState;
-import io.tamada.ha.policy.election.LeaderProbe;
+import io.tamada.ha.policy.agent.RestartTurnRules;
+import io.tamada.ha.policy.election.LeaderProbeRules;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
-import io.tamada.ha.policy.leader.SiteHandover;
-import io.tamada.ha.policy.leader.SteppingDown;
+import io.tamada.ha.policy.leader.SiteHandoverRules;
+import io.tamada.ha.policy.lease.Demotion;
 import io.tamada.ha.policy.recovery.RewindRules;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.slots.LogicalSlots;
@@ -40,7 +38,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     /// still have clients that write.
     public @Nullable Decision fence() {
         return d.seen.postgres().mayAcceptWrites() && d.permits(Rule.FENCE_STALE_PRIMARY)
-                ? d.fence(Rule.FENCE_STALE_PRIMARY, leader)
+                ? Demotion.fence(d, Rule.FENCE_STALE_PRIMARY, leader)
                 : null;
     }
 
@@ -63,7 +61,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     /// A standby that needs more WAL to become consistent would wait forever for an upstream that
     /// is no longer the leader.
     private @Nullable Decision starting(LocalPostgres.Starting starting) {
-        Upstream wanted = d.upstream(view, leader);
+        Upstream wanted = Upstreams.wanted(d, view, leader);
         boolean waitsElsewhere =
                 starting.standby()
                         && starting.upstream() != null
@@ -80,11 +78,11 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     }
 
     private @Nullable Decision standby(LocalPostgres.Standby standby) {
-        ElectionState.positionIsFinal(d, null);
-        SteppingDown.end(d);
-        ElectionState.winsUnder(d, null);
-        StarvedStandby.repair(d, view, leader);
-        Upstream wanted = d.upstream(view, leader);
+        d.memory.election = d.memory.election.positionIsFinal(null);
+        d.memory.steppingDown = null;
+        d.memory.election = d.memory.election.winsUnder(null);
+        StarvedStandbyRules.repair(d, view, leader);
+        Upstream wanted = Upstreams.wanted(d, view, leader);
         if (d.paused() && wanted.isNone()) {
             return null;
         }
@@ -125,7 +123,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         }
         boolean promoted = RewindRules.canAnswer(view, Upstreams.authority(d, view, leader));
         if (promoted) {
-            RewindState.suspect(d);
+            d.memory.rewind = d.memory.rewind.suspect();
         }
         return !promoted;
     }
@@ -138,10 +136,10 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                         ? VERY_SOON
                         : SOON;
         return d.first(
-                () -> LeaderProbe.decide(d, view),
+                () -> LeaderProbeRules.decide(d, view),
                 () ->
                         d.holdFor(
-                                LeaderProbe.limit(d, again),
+                                LeaderProbeRules.limit(d, again),
                                 Rule.DIVERGENCE_UNKNOWN,
                                 "timelines must be compared before streaming starts"));
     }
@@ -172,7 +170,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         boolean newer = isOnNewerTimeline(leading, standby);
         boolean unchecked = d.memory.rewind instanceof RewindState.Unsuspected;
         if (newer || elsewhere || (unchecked && leading != null && leading.isPrimary())) {
-            RewindState.suspect(d);
+            d.memory.rewind = d.memory.rewind.suspect();
         }
     }
 
@@ -181,7 +179,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         Outcome tried = d.outcome(Rule.FOLLOW);
         if (tried == null) {
             if (!d.memory.rewind.isOpen()) {
-                RewindState.suspect(d);
+                d.memory.rewind = d.memory.rewind.suspect();
             }
             return d.operate(Rule.FOLLOW, new PostgresOrder.Follow(wanted, false), name);
         }
@@ -194,7 +192,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                                     new PostgresTask.Restart(wanted, d.startTimeout()),
                                     name);
             return !wanted.isNone() && streamsFromPrimary(d)
-                    ? RestartTurn.take(d, d.storedView(), restart)
+                    ? RestartTurnRules.take(d, d.storedView(), restart)
                     : restart.get();
         }
         String problem = d.failure(Rule.FOLLOW);
@@ -225,17 +223,17 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         boolean ownKey = leader.equals(d.me()) && !d.paused();
         return d.first(
                 () -> CommonRules.perform(d, view),
-                () -> SiteHandover.confirm(d, view),
+                () -> SiteHandoverRules.confirm(d, view),
                 () ->
                         d.seen.facts().refusesQueries()
                                 ? null
                                 : d.firstIfAny(slots::copy, slots::prove),
-                () -> ownKey ? d.hold(Rule.LEASE_NOT_REGAINED) : LeaderProbe.decide(d, view),
+                () -> ownKey ? d.hold(Rule.LEASE_NOT_REGAINED) : LeaderProbeRules.decide(d, view),
                 this::rest);
     }
 
     private Decision rest() {
-        Duration next = LeaderProbe.limit(d, nextCycleDelay(isSettled()));
+        Duration next = LeaderProbeRules.limit(d, nextCycleDelay(isSettled()));
         String divergence = d.memory.rewind.divergence();
         if (divergence != null && !d.standbyCluster()) {
             return d.holdFor(next, Rule.DIVERGED_FOR_GOOD, divergence);
@@ -247,7 +245,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     /// After a change the member runs cycles more often, so that other members see the result
     /// quickly.
     private Duration nextCycleDelay(boolean settled) {
-        WaitState.settles(d, settled);
+        d.memory.waits = d.memory.waits.settles(d.seen, settled);
         return settled
                 ? d.loopWait()
                 : d.hasLasted(d.memory.waits.unsettled(), SETTLING) ? SOON : VERY_SOON;
@@ -257,7 +255,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     /// no upstream.
     private boolean isSettled() {
         if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)
-                || d.upstream(view, leader).isNone()) {
+                || Upstreams.wanted(d, view, leader).isNone()) {
             return true;
         }
         MemberStatus leading = view.member(leader);

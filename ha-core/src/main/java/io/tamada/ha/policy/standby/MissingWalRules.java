@@ -8,9 +8,9 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.election.Candidates;
+import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.policy.recovery.RewindRules;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.port.PostgresTask;
@@ -25,15 +25,12 @@ public record MissingWalRules(DecisionContext d, ClusterView view, MemberName le
     /// An archive may still supply WAL that the upstream has removed.
     private static final Duration ARCHIVE = Duration.ofMinutes(10);
 
-    /// If WAL is missing again this soon, another reinitialization would not help.
-    private static final Duration AGAIN = Duration.ofHours(1);
-
     /// @return null if the data is kept
     @Nullable Decision decide() {
         MissingWal missing = d.seen.missingWal();
         if (missing == null
                 || !d.permits(Rule.CLONE_FOR_MISSING_WAL)
-                || !mayClone(d.seen, d.memory.standby.clonedForWalNanos())) {
+                || !Problems.mayCloneForWal(d.seen, d.memory.standby.clonedForWalNanos())) {
             return null;
         }
         Decision comparison = compared();
@@ -47,24 +44,15 @@ public record MissingWalRules(DecisionContext d, ClusterView view, MemberName le
         if (obstacle != null) {
             return d.pass("postponing reinitialization: " + obstacle);
         }
-        StandbyState.clonesForWal(d, d.seen.now());
+        d.memory.standby = d.memory.standby.clonesForWal(d.seen.now());
         Upstream source = Upstreams.cloneSource(d, view, leader);
         return RewindRules.reinitialize(d, Rule.CLONE_FOR_MISSING_WAL, source, missing.problem());
-    }
-
-    /// Whether the configuration allows replacing the data, and it was not replaced recently.
-    ///
-    /// @param clonedNanos when it was last replaced
-    public static boolean mayClone(Observation seen, @Nullable Long clonedNanos) {
-        return seen.me().removeDataOnMissingWal()
-                && seen.lease() == null
-                && (clonedNanos == null || seen.now() - clonedNanos >= AGAIN.toNanos());
     }
 
     /// Diverged data may contain the only copy of some commits, and has its own rules.
     private @Nullable Decision compared() {
         if (d.memory.rewind instanceof RewindState.Unsuspected) {
-            RewindState.suspect(d);
+            d.memory.rewind = d.memory.rewind.suspect();
         }
         return d.memory.rewind.isPending() ? RewindRules.decide(d, view, leader) : null;
     }

@@ -11,7 +11,6 @@ import io.tamada.ha.model.internal.WalHistory;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.election.Origins;
-import io.tamada.ha.policy.election.OutdatedDcs;
 import io.tamada.ha.policy.recovery.RewindState;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,17 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// The absence of a leader or of the DCS ends no reason. It gives one only to a former primary,
 /// which is the member that a failover leaves behind.
 public final class ReadFitness {
-
-    /// What is known about whether the running standby gets the leader's WAL.
-    public enum Supply {
-        /// It has received none since it or the agent started.
-        UNPROVEN,
-        PROVEN,
-        /// It was found unable to get the WAL that it lacks, and has received none since.
-        CUT_OFF,
-        /// Its WAL ends with what it wrote as a primary, and it has not read the DCS as a standby.
-        OWN
-    }
 
     private ReadFitness() {}
 
@@ -121,9 +109,8 @@ public final class ReadFitness {
     }
 
     /// Returns the state for the cycle that begins with this observation.
-    static Supply next(Observation seen, StandbyState before) {
-        if (seen.postgres() instanceof LocalPostgres.Primary
-                || OutdatedDcs.isPrimaryData(seen.postgres())) {
+    public static Supply next(Observation seen, StandbyState before) {
+        if (seen.postgres() instanceof LocalPostgres.Primary || seen.hasPrimaryData()) {
             return Supply.OWN;
         }
         boolean own = before.supply() == Supply.OWN;

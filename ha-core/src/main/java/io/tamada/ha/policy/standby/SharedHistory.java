@@ -6,7 +6,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Knowledge;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.election.Timelines;
 
@@ -23,44 +23,44 @@ public final class SharedHistory {
 
     /// Whether the leader's member key shows that it has all local WAL. If it does not, only a
     /// comparison with this leader can.
-    public static boolean isEvident(DecisionContext d, ClusterView view) {
+    public static boolean isEvident(Knowledge k, ClusterView view) {
         MemberStatus leader = view.leaderMember();
-        Timeline mine = d.seen.postgres().timeline();
-        if (d.standbyCluster()) {
+        Timeline mine = k.seen().postgres().timeline();
+        if (k.standbyCluster()) {
             return true;
         }
         if (leader == null
                 || mine == null
                 || !mine.equals(leader.timeline())
-                || Timelines.conflictsWithLeader(d.seen)) {
+                || Timelines.conflictsWithLeader(k.seen())) {
             return false;
         }
         // The timeline of a leader that is still a standby will end at its position.
         Lsn end = leader.position();
         return leader.isPrimary()
                 || (end != null
-                        && d.seen.postgres() instanceof LocalPostgres.Standby standby
+                        && k.seen().postgres() instanceof LocalPostgres.Standby standby
                         && !standby.isReplayingOwn()
                         && !standby.position().isAfter(end));
     }
 
     /// Whether the local data has diverged, or will when the standby has replayed what it has.
-    static boolean isRefuted(DecisionContext d, ClusterView view) {
-        return !d.standbyCluster()
-                && (d.memory.rewind.divergence() != null
-                        || (d.memory.rewind.isPending()
-                                && d.seen.recoveryConflict()
-                                && d.seen.postgres() instanceof LocalPostgres.Standby standby
+    static boolean isRefuted(Knowledge k, ClusterView view) {
+        return !k.standbyCluster()
+                && (k.memory().rewind().divergence() != null
+                        || (k.memory().rewind().isPending()
+                                && k.seen().recoveryConflict()
+                                && k.seen().postgres() instanceof LocalPostgres.Standby standby
                                 && Timelines.relationToLeader(
-                                                view, d.seen.data().lineage(), standby.position())
+                                                view, k.seen().data().lineage(), standby.position())
                                         .isDiverged()));
     }
 
     /// Whether a comparison or a repair must precede a stream from this upstream.
-    public static boolean isInDoubt(DecisionContext d, Upstream wanted) {
+    public static boolean isInDoubt(Knowledge k, Upstream wanted) {
         return wanted instanceof Upstream.Member
-                && !d.standbyCluster()
-                && d.memory.rewind.isOpen()
-                && d.notYet(Rule.FOLLOW);
+                && !k.standbyCluster()
+                && k.memory().rewind().isOpen()
+                && k.notYet(Rule.FOLLOW);
     }
 }

@@ -10,7 +10,7 @@ import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.Sites;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Knowledge;
 import io.tamada.ha.policy.election.Timelines;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -27,28 +27,27 @@ public final class Upstreams {
     /// Returns the upstream, in this order: none with `nostream`, the remote source for the leader
     /// of a standby cluster, the `replicatefrom` member if it exists, and otherwise the leader.
     /// Never returns this member.
-    public static Upstream wanted(
-            DecisionContext d, ClusterView view, @Nullable MemberName leader) {
-        if (d.seen.me().tags().noStream()) {
+    public static Upstream wanted(Knowledge k, ClusterView view, @Nullable MemberName leader) {
+        if (k.seen().me().tags().noStream()) {
             return Upstream.none();
         }
-        StandbyCluster source = d.seen.settings().standbyCluster();
-        boolean iLead = d.seen.lease() != null;
-        if (source != null && (iLead || (leader == null && !d.paused()))) {
+        StandbyCluster source = k.seen().settings().standbyCluster();
+        boolean iLead = k.seen().lease() != null;
+        if (source != null && (iLead || (leader == null && !k.paused()))) {
             return new Upstream.Remote(source);
         }
-        MemberName preferred = preferred(view, d.me(), d.tags());
+        MemberName preferred = preferred(view, k.me(), k.tags());
         MemberStatus relay =
-                preferred == null || preferred.equals(d.me()) ? null : view.member(preferred);
+                preferred == null || preferred.equals(k.me()) ? null : view.member(preferred);
         if (relay != null && !hasDiverged(view, relay)) {
             return ofMember(relay);
         }
-        if (leader == null || leader.equals(d.me())) {
+        if (leader == null || leader.equals(k.me())) {
             return Upstream.none();
         }
         // After an outage of the DCS the leader key returns before the leader's member key.
         return view.member(leader) == null
-                        && d.seen.postgres() instanceof LocalPostgres.Standby standby
+                        && k.seen().postgres() instanceof LocalPostgres.Standby standby
                         && standby.upstream() instanceof Upstream.Member present
                         && present.name().equals(leader)
                 ? present
@@ -87,22 +86,21 @@ public final class Upstreams {
 
     /// Returns the source for timeline comparison and rewind: the remote source in a standby
     /// cluster, and otherwise the leader.
-    public static Upstream authority(
-            DecisionContext d, ClusterView view, @Nullable MemberName leader) {
-        StandbyCluster source = d.seen.settings().standbyCluster();
+    public static Upstream authority(Knowledge k, ClusterView view, @Nullable MemberName leader) {
+        StandbyCluster source = k.seen().settings().standbyCluster();
         if (source != null) {
             return new Upstream.Remote(source);
         }
-        return leader == null || leader.equals(d.me())
+        return leader == null || leader.equals(k.me())
                 ? Upstream.none()
                 : ofMember(view.member(leader));
     }
 
     /// Returns the member in this member's replication chain that streams directly from the leader,
     /// which may be this member.
-    public static MemberName nextToLeader(DecisionContext d, ClusterView view) {
-        MemberName next = d.me();
-        MemberName from = d.tags().replicateFrom();
+    public static MemberName nextToLeader(Knowledge k, ClusterView view) {
+        MemberName next = k.me();
+        MemberName from = k.tags().replicateFrom();
         Set<MemberName> chain = new HashSet<>();
         while (from != null && chain.add(next)) {
             MemberStatus member = view.member(from);
@@ -117,21 +115,21 @@ public final class Upstreams {
 
     /// Returns a `clonefrom` standby that receives WAL, or else the leader. A copy of any other
     /// standby could not catch up.
-    public static Upstream cloneSource(DecisionContext d, ClusterView view, MemberName leader) {
+    public static Upstream cloneSource(Knowledge k, ClusterView view, MemberName leader) {
         List<MemberStatus> tagged =
                 view.members().values().stream()
                         .filter(m -> m.tags().cloneFrom() && m.isRunning() && m.connUrl() != null)
-                        .filter(m -> !m.name().equals(d.me()) && !m.name().equals(leader))
+                        .filter(m -> !m.name().equals(k.me()) && !m.name().equals(leader))
                         .filter(m -> !hasDiverged(view, m) && isSupplied(m))
                         .toList();
-        String site = d.seen.site();
+        String site = k.seen().site();
         List<MemberStatus> near =
                 tagged.stream().filter(m -> site != null && site.equals(m.site())).toList();
         if (!near.isEmpty() || (site != null && site.equals(Sites.of(view, leader)))) {
             tagged = near;
         }
         if (!tagged.isEmpty()) {
-            return ofMember(tagged.get(Math.floorMod(d.me().value().hashCode(), tagged.size())));
+            return ofMember(tagged.get(Math.floorMod(k.me().value().hashCode(), tagged.size())));
         }
         return ofMember(view.member(leader));
     }

@@ -8,9 +8,8 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PromotionObstacle;
-import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.agent.AgentState;
-import io.tamada.ha.policy.election.LeaderProbe;
+import io.tamada.ha.policy.Knowledge;
+import io.tamada.ha.policy.election.Candidates;
 import io.tamada.ha.policy.election.Obstacles;
 import io.tamada.ha.policy.standby.Upstreams;
 import java.time.Duration;
@@ -37,9 +36,9 @@ public final class AbsentStandbys {
     private AbsentStandbys() {}
 
     /// Whether a synchronous standby still acknowledges commits, whatever its member key says.
-    public static boolean stillAcknowledges(DecisionContext d, ClusterView view, MemberName name) {
+    public static boolean stillAcknowledges(Knowledge k, ClusterView view, MemberName name) {
         return view.sync().value().lists(name)
-                && d.memory.replication.streams().acknowledges(name.value());
+                && k.memory().replication().streams().acknowledges(name.value());
     }
 
     /// Returns the expected members without which commits would wait for fewer standbys than they
@@ -47,11 +46,11 @@ public final class AbsentStandbys {
     ///
     /// @param needed how many standbys commits wait for
     static Set<MemberName> worthWaitingFor(
-            DecisionContext d, ClusterView view, Set<MemberName> active, int needed) {
+            Knowledge k, ClusterView view, Set<MemberName> active, int needed) {
         if (successors(view, active) >= needed) {
             return Set.of();
         }
-        Set<MemberName> expected = expected(d, view, active);
+        Set<MemberName> expected = expected(k, view, active);
         expected.removeIf(name -> active.size() >= needed && !mayLead(view, name));
         return expected;
     }
@@ -59,16 +58,16 @@ public final class AbsentStandbys {
     /// Returns the running members that should become synchronous as soon as they have caught up,
     /// because too few of the active ones may be promoted. No key of the DCS announces that moment.
     static Set<MemberName> returning(
-            DecisionContext d, ClusterView view, Set<MemberName> active, int wanted) {
+            Knowledge k, ClusterView view, Set<MemberName> active, int wanted) {
         Set<MemberName> returning = new TreeSet<>();
         if (successors(view, active) < wanted) {
             view.members()
                     .forEach((name, member) -> {
-                        if (!name.equals(d.me())
+                        if (!name.equals(k.me())
                                 && !active.contains(name)
                                 && member.isRunning()
                                 && mayLead(view, name)
-                                && couldAcknowledge(d, view, member)) {
+                                && couldAcknowledge(k, view, member)) {
                             returning.add(name);
                         }
                     });
@@ -88,40 +87,41 @@ public final class AbsentStandbys {
     /// Returns the members that are about to stream from this one, and could then be synchronous.
     ///
     /// @param active those that are already
-    static Set<MemberName> expected(DecisionContext d, ClusterView view, Set<MemberName> active) {
+    static Set<MemberName> expected(Knowledge k, ClusterView view, Set<MemberName> active) {
         Set<MemberName> expected = new TreeSet<>(view.members().keySet());
-        expected.addAll(SyncRules.others(d.me(), view.sync().value()));
+        expected.addAll(Candidates.othersInSyncKey(k.me(), view.sync().value()));
         view.failsafe().value().members().keySet().stream()
-                .filter(name -> d.memory.replication.streams().acknowledges(name.value()))
+                .filter(name -> k.memory().replication().streams().acknowledges(name.value()))
                 .forEach(expected::add);
         expected.removeIf(
-                name -> name.equals(d.me()) || active.contains(name) || !isExpected(d, view, name));
+                name -> name.equals(k.me()) || active.contains(name) || !isExpected(k, view, name));
         return expected;
     }
 
-    private static boolean isExpected(DecisionContext d, ClusterView view, MemberName name) {
-        Streams streams = d.memory.replication.streams();
+    private static boolean isExpected(Knowledge k, ClusterView view, MemberName name) {
+        Streams streams = k.memory().replication().streams();
         MemberStatus member = view.member(name);
         if (member == null && streams.acknowledges(name.value())) {
-            return AgentState.keysMayReturn(d);
+            return k.memory().agent().keysMayReturn(k.seen());
         }
         Streams.Stream stream = streams.of(name.value());
         Long ended = stream == null ? null : stream.endedNanos();
         boolean late =
                 ended != null
-                        ? d.hasElapsed(ended, RECONNECTION)
+                        ? k.hasElapsed(ended, RECONNECTION)
                         : streams.serverStart() != null
-                                && d.hasElapsed(streams.sinceNanos(), RECONNECTION);
+                                && k.hasElapsed(streams.sinceNanos(), RECONNECTION);
         if (late || (stream != null && ended == null && !streams.acknowledges(name.value()))) {
             return false;
         }
         if (member == null) {
-            return d.answerOf(name) instanceof PeerAnswer.Answered a
+            return k.answerOf(name) instanceof PeerAnswer.Answered a
                     ? canStoreWal(a)
-                    : AgentState.keysMayReturn(d) && !LeaderProbe.wasLost(d, name);
+                    : k.memory().agent().keysMayReturn(k.seen())
+                            && !k.memory().cluster().wasLost(k.seen(), name);
         }
-        return couldAcknowledge(d, view, member)
-                && (ended == null ? isAboutToRun(d, member) : hasOutlivedStream(d, member));
+        return couldAcknowledge(k, view, member)
+                && (ended == null ? isAboutToRun(k, member) : hasOutlivedStream(k, member));
     }
 
     /// Whether the member reports no full or faulty storage.
@@ -130,46 +130,44 @@ public final class AbsentStandbys {
     }
 
     /// The key of a lost host still says that it streams.
-    private static boolean hasOutlivedStream(DecisionContext d, MemberStatus member) {
+    private static boolean hasOutlivedStream(Knowledge k, MemberStatus member) {
         return member.isRunning()
-                && (isConnected(d, member.name())
+                && (isConnected(k, member.name())
                         || (member.software() != null
                                 && !"streaming".equals(member.replicationState())));
     }
 
     /// A former leader may not have reported its demotion yet. Where member keys do not expire,
     /// that of a lost leader looks the same, unless it has just handed over.
-    private static boolean isAboutToRun(DecisionContext d, MemberStatus member) {
+    private static boolean isAboutToRun(Knowledge k, MemberStatus member) {
         if (!member.isRunning()) {
             // A stopped member publishes a timeline only if nothing keeps it from starting.
             return member.dataTimeline() != null || member.timeline() != null;
         }
         return !member.isPrimary()
-                || d.seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE
-                || d.memory.election.wonRequest() != null;
+                || k.seen().capabilities().expiry() == DcsCapabilities.Expiry.STORE
+                || k.memory().election().wonRequest() != null;
     }
 
     /// Whether the member's tags and site let the leader make it a synchronous standby.
-    public static boolean mayBeSynchronous(
-            DecisionContext d, ClusterView view, MemberStatus member) {
+    public static boolean mayBeSynchronous(Knowledge k, ClusterView view, MemberStatus member) {
         MemberName relay = Upstreams.preferred(view, member.name(), member.tags());
         return !member.tags().noSync()
                 && !member.tags().noStream()
                 && (relay == null || view.leader().isHeldBy(relay) || view.member(relay) == null)
-                && SiteOrder.of(d).allows(member.site());
+                && SiteOrder.of(k).allows(member.site());
     }
 
-    private static boolean couldAcknowledge(
-            DecisionContext d, ClusterView view, MemberStatus member) {
-        return mayBeSynchronous(d, view, member)
+    private static boolean couldAcknowledge(Knowledge k, ClusterView view, MemberStatus member) {
+        return mayBeSynchronous(k, view, member)
                 && !member.lacksWal()
                 && member.alarms().stream()
                         .noneMatch(alarm -> CANNOT_STREAM.stream().anyMatch(alarm::is))
-                && !d.seen.data().lineage().excludes(member.lineage(), member.position());
+                && !k.seen().data().lineage().excludes(member.lineage(), member.position());
     }
 
-    private static boolean isConnected(DecisionContext d, MemberName name) {
-        return d.seen.postgres() instanceof LocalPostgres.Primary p
+    private static boolean isConnected(Knowledge k, MemberName name) {
+        return k.seen().postgres() instanceof LocalPostgres.Primary p
                 && p.server().senders().stream()
                         .anyMatch(
                                 sender -> sender.applicationName().equalsIgnoreCase(name.value()));

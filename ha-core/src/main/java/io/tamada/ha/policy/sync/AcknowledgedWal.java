@@ -4,7 +4,7 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Knowledge;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -21,31 +21,31 @@ public final class AcknowledgedWal {
     private AcknowledgedWal() {}
 
     /// Returns the end of that WAL; null if commits may not wait.
-    public static @Nullable Lsn end(DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
+    public static @Nullable Lsn end(Knowledge k, ClusterView view, LocalPostgres.Primary p) {
         SyncNames names = SyncNames.parse(p.synchronousStandbyNames());
-        if (!d.seen.settings().replication().isSynchronous()
+        if (!k.seen().settings().replication().isSynchronous()
                 || names.number() == 0
                 || names.hasWildcard()
                 || !WAITING.contains(p.synchronousCommit())
-                || d.seen.asynchronousDefaults()) {
+                || k.seen().asynchronousDefaults()) {
             return null;
         }
         List<Lsn> confirmed =
                 names.members().stream()
-                        .map(name -> d.memory.replication.streams().of(name.value()))
+                        .map(name -> k.memory().replication().streams().of(name.value()))
                         .filter(Objects::nonNull)
                         .map(Streams.Stream::confirmed)
                         .sorted(Comparator.reverseOrder())
                         .toList();
         Lsn now = confirmed.size() < names.number() ? Lsn.ZERO : confirmed.get(names.number() - 1);
-        return earlier(Lsn.max(now, published(d, view.status())), p.position());
+        return earlier(Lsn.max(now, published(k, view.status())), p.position());
     }
 
     /// Standbys disconnect, and commits may not always have waited, so the result never goes back.
     /// Of a predecessor's WAL only the part counts that this timeline continues.
-    private static Lsn published(DecisionContext d, ClusterStatus status) {
+    private static Lsn published(Knowledge k, ClusterStatus status) {
         Lsn end = Objects.requireNonNullElse(status.acknowledged(), status.optime());
-        var own = d.seen.data().lineage();
+        var own = k.seen().data().lineage();
         return own.isKnown() && own.timeline() != status.lineage().timeline()
                 ? earlier(end, own.promotions().getLast().at())
                 : end;

@@ -8,7 +8,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.internal.SlotNames;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Knowledge;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
 import java.time.Duration;
@@ -30,7 +30,7 @@ public final class ApplicationNameConflicts {
     private ApplicationNameConflicts() {}
 
     /// Updates the evidence from this observation.
-    static SenderMemory remembered(Observation seen, ClusterView view, SenderMemory before) {
+    public static SenderMemory remembered(Observation seen, ClusterView view, SenderMemory before) {
         if (before.equals(SenderMemory.NONE)
                 && !(seen.postgres() instanceof LocalPostgres.Primary
                         && seen.settings().replication().isSynchronous())) {
@@ -83,10 +83,10 @@ public final class ApplicationNameConflicts {
 
     /// Returns the members that must not become or remain synchronous. Without slots, a new one
     /// must first publish that it is streaming.
-    static Set<MemberName> excluded(DecisionContext d, ClusterView view) {
-        Set<MemberName> excluded = of(d.seen, view, d.memory.replication.senders());
-        if (!d.seen.settings().useSlots()) {
-            d.memory.replication.senders().deniedSince().keySet().stream()
+    static Set<MemberName> excluded(Knowledge k, ClusterView view) {
+        Set<MemberName> excluded = of(k.seen(), view, k.memory().replication().senders());
+        if (!k.seen().settings().useSlots()) {
+            k.memory().replication().senders().deniedSince().keySet().stream()
                     .filter(name -> !view.sync().value().lists(name))
                     .forEach(excluded::add);
         }

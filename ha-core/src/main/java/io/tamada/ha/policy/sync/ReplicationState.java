@@ -1,10 +1,7 @@
 package io.tamada.ha.policy.sync;
 
-import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Lsn;
-import io.tamada.ha.policy.DecisionContext;
-import java.util.List;
+import io.tamada.ha.policy.Observed;
 
 /// What the primary's WAL senders have shown about its synchronous standbys.
 public record ReplicationState(
@@ -17,27 +14,19 @@ public record ReplicationState(
         this(sync, senders, Stalls.NONE, Streams.NONE);
     }
 
-    public static void update(DecisionContext d, ClusterView view) {
-        ReplicationState s = d.memory.replication;
-        SenderMemory senders = ApplicationNameConflicts.remembered(d.seen, view, s.senders);
-        d.memory.replication =
-                new ReplicationState(
-                        s.sync,
-                        senders,
-                        d.seen.postgres() instanceof LocalPostgres.Primary ? s.stalls : Stalls.NONE,
-                        s.streams.seeing(d));
+    public ReplicationState update(Observed seen, SenderMemory nextSenders) {
+        return new ReplicationState(
+                sync,
+                nextSenders,
+                seen.postgres() instanceof LocalPostgres.Primary ? stalls : Stalls.NONE,
+                streams.seeing(seen));
     }
 
-    static void confirmed(DecisionContext d, SyncMemory sync) {
-        ReplicationState s = d.memory.replication;
-        d.memory.replication = new ReplicationState(sync, s.senders, s.stalls, s.streams);
+    public ReplicationState confirmed(SyncMemory sync) {
+        return new ReplicationState(sync, senders, stalls, streams);
     }
 
-    static Stalls stalls(DecisionContext d, Lsn primary, List<SyncCandidates.Row> rows) {
-        ReplicationState s = d.memory.replication;
-        d.memory.replication =
-                new ReplicationState(
-                        s.sync, s.senders, s.stalls.seeing(d, primary, rows), s.streams);
-        return d.memory.replication.stalls;
+    public ReplicationState with(Stalls next) {
+        return new ReplicationState(sync, senders, next, streams);
     }
 }

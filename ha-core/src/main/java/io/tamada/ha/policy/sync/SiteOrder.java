@@ -3,8 +3,7 @@ package io.tamada.ha.policy.sync;
 import io.tamada.ha.model.CrossSiteMode;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.internal.Sites;
-import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.sync.SyncCandidates.Row;
+import io.tamada.ha.policy.Knowledge;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -16,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// @param own the primary's site; null for none
 record SiteOrder(CrossSiteMode mode, @Nullable String own) {
 
-    static SiteOrder of(DecisionContext d) {
-        MemberStatus leader = d.seen.viewOrEmpty().leaderMember();
-        String site = d.seen.lease() != null || leader == null ? d.seen.site() : leader.site();
+    static SiteOrder of(Knowledge k) {
+        MemberStatus leader = k.seen().viewOrEmpty().leaderMember();
+        String site = k.seen().lease() != null || leader == null ? k.seen().site() : leader.site();
         return new SiteOrder(
-                site == null ? CrossSiteMode.ANY : d.seen.settings().crossSite(), site);
+                site == null ? CrossSiteMode.ANY : k.seen().settings().crossSite(), site);
     }
 
     /// Whether a standby in this site is in the group that the mode asks for.
@@ -36,12 +35,12 @@ record SiteOrder(CrossSiteMode mode, @Nullable String own) {
         return Sites.allowsSync(mode, own, site);
     }
 
-    List<Row> apply(List<Row> rows) {
+    List<StandbyRow> apply(List<StandbyRow> rows) {
         if (mode == CrossSiteMode.ANY) {
             return rows;
         }
-        Comparator<Row> unknownLast = Comparator.comparing(row -> row.site() == null);
-        Comparator<Row> order =
+        Comparator<StandbyRow> unknownLast = Comparator.comparing(row -> row.site() == null);
+        Comparator<StandbyRow> order =
                 mode == CrossSiteMode.BALANCED
                         ? unknownLast
                                 .thenComparingLong(row -> turn(rows, row))
@@ -51,7 +50,7 @@ record SiteOrder(CrossSiteMode mode, @Nullable String own) {
     }
 
     /// Returns how many standbys of its site precede this one.
-    private static long turn(List<Row> rows, Row row) {
+    private static long turn(List<StandbyRow> rows, StandbyRow row) {
         return rows.stream()
                 .takeWhile(other -> !other.equals(row))
                 .filter(other -> Objects.equals(other.site(), row.site()))

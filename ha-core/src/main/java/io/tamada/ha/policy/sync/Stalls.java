@@ -2,9 +2,9 @@ package io.tamada.ha.policy.sync;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.sync.SyncCandidates.Row;
+import io.tamada.ha.policy.Observed;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +28,9 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
     /// @param needed the primary's position when the wait began
     public record Stall(Lsn acknowledged, Lsn needed, long sinceNanos) {}
 
+    /// @param givenUp the standbys whose timeout has run out, and whose place another takes
+    public record Update(Stalls next, List<MemberName> givenUp) {}
+
     /// The groups in which standbys are chosen, first to last.
     enum Standing {
         SOUND,
@@ -35,7 +38,7 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
         STALLED
     }
 
-    Standing standing(Row row) {
+    Standing standing(StandbyRow row) {
         Stall stall = replaced.get(row.name());
         return stall == null
                 ? Standing.SOUND
@@ -44,12 +47,12 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
 
     /// Puts the replaced standbys last. One that has caught up is not held down in favor of members
     /// that may not be promoted.
-    List<Row> ordered(List<Row> rows) {
+    List<StandbyRow> ordered(List<StandbyRow> rows) {
         boolean holdDown =
                 rows.stream().anyMatch(row -> standing(row) == Standing.SOUND && row.mayLead());
         return rows.stream()
                 .sorted(
-                        Comparator.comparing((Row row) -> standing(row) == Standing.STALLED)
+                        Comparator.comparing((StandbyRow row) -> standing(row) == Standing.STALLED)
                                 .thenComparing(
                                         row -> holdDown && standing(row) == Standing.RECOVERING))
                 .toList();
@@ -58,19 +61,20 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
     /// Returns the state after this observation.
     ///
     /// @param rows the eligible standbys
-    Stalls seeing(DecisionContext d, Lsn primary, List<Row> rows) {
-        Duration timeout = d.seen.settings().synchronousStandbyTimeout();
+    Update seeing(Observed seen, Lsn primary, List<StandbyRow> rows) {
+        Duration timeout = seen.settings().synchronousStandbyTimeout();
         if (timeout.isZero()) {
-            return NONE;
+            return new Update(NONE, List.of());
         }
-        long now = d.seen.now();
+        long now = seen.now();
+        List<MemberName> givenUp = new ArrayList<>();
         Map<MemberName, Stall> waiting = new HashMap<>();
         Map<MemberName, Stall> last = new HashMap<>(replaced);
         last.values()
                 .removeIf(stall ->
-                        d.hasElapsed(stall.sinceNanos, HOLD_DOWN)
+                        seen.hasElapsed(stall.sinceNanos, HOLD_DOWN)
                                 || primary.isBefore(stall.needed));
-        for (Row row : rows) {
+        for (StandbyRow row : rows) {
             if (standing(row) == Standing.STALLED) {
                 last.computeIfPresent(
                         row.name(), (_, stall) -> new Stall(row.position(), stall.needed, now));
@@ -82,11 +86,12 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
         // stays.
         boolean replacing =
                 rows.stream().filter(row -> row.syncState().equals("sync")).count()
-                        > d.seen.settings().replication().wanted();
-        List<Row> spares = rows.stream().filter(row -> replacing || !row.isSynchronous()).toList();
-        for (Row row : rows) {
+                        > seen.settings().replication().wanted();
+        List<StandbyRow> spares =
+                rows.stream().filter(row -> replacing || !row.isSynchronous()).toList();
+        for (StandbyRow row : rows) {
             if (!row.isSynchronous()
-                    || !(replacing ? standing(row) != Standing.STALLED : d.seen.commitsWait())
+                    || !(replacing ? standing(row) != Standing.STALLED : seen.commitsWait())
                     || spares.stream()
                             .noneMatch(spare -> spare.position().isAfter(row.position()))) {
                 continue;
@@ -97,12 +102,10 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
                             ? before
                             : new Stall(row.position(), primary, now);
             waiting.put(row.name(), stall);
-            if (d.hasElapsed(stall.sinceNanos, timeout)
+            if (seen.hasElapsed(stall.sinceNanos, timeout)
                     && spares.stream()
                             .anyMatch(spare -> !spare.position().isBefore(stall.needed))) {
-                d.warn(
-                        "commits wait for %s, which has acknowledged nothing within synchronous_standby_timeout: another standby takes its place"
-                                .formatted(row.name()));
+                givenUp.add(row.name());
                 Stream.concat(Stream.of(row), spares.stream())
                         .filter(behind -> behind.position().isBefore(stall.needed))
                         .forEach(behind ->
@@ -111,6 +114,6 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
                                         new Stall(behind.position(), stall.needed, now)));
             }
         }
-        return new Stalls(Map.copyOf(waiting), Map.copyOf(last));
+        return new Update(new Stalls(Map.copyOf(waiting), Map.copyOf(last)), givenUp);
     }
 }

@@ -7,8 +7,8 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.model.internal.SlotNames;
-import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Evidence;
+import io.tamada.ha.policy.Observed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -45,17 +45,17 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
     }
 
     /// Returns the state after this observation.
-    Streams seeing(DecisionContext d) {
-        if (!(d.seen.postgres() instanceof LocalPostgres.Primary p)
-                || !d.seen.settings().replication().isSynchronous()) {
-            return d.seen.postgres() instanceof LocalPostgres.Unresponsive ? this : NONE;
+    Streams seeing(Observed seen) {
+        if (!(seen.postgres() instanceof LocalPostgres.Primary p)
+                || !seen.settings().replication().isSynchronous()) {
+            return seen.postgres() instanceof LocalPostgres.Unresponsive ? this : NONE;
         }
         Instant start = p.server().postmasterStart();
         Streams before =
-                start.equals(serverStart) ? this : new Streams(start, d.seen.now(), Map.of());
+                start.equals(serverStart) ? this : new Streams(start, seen.now(), Map.of());
         Map<String, Stream> now = new HashMap<>();
         // Other clients come and go under any name, so only the members' streams are remembered.
-        ClusterView view = d.seen.viewOrEmpty();
+        ClusterView view = seen.viewOrEmpty();
         Set<MemberName> members = new HashSet<>(view.members().keySet());
         members.addAll(view.sync().value().standbys());
         for (MemberName member : members) {
@@ -67,14 +67,14 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
                                 lastConfirmed(p, member, last),
                                 null,
                                 false,
-                                d.since(last.endedNanos, true)));
+                                seen.since(last.endedNanos, true)));
             }
         }
         for (WalSender sender : p.server().senders()) {
             Lsn confirmed = sender.flush();
             if (sender.isStreaming() && confirmed != null) {
                 String name = sender.applicationName();
-                now.put(key(name), open(d, before.of(name), confirmed, p.position()));
+                now.put(key(name), open(seen, before.of(name), confirmed, p.position()));
             }
         }
         return new Streams(start, before.sinceNanos, now);
@@ -96,12 +96,12 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
         return confirmed.isAfter(p.position()) ? p.position() : confirmed;
     }
 
-    private static Stream open(DecisionContext d, @Nullable Stream last, Lsn confirmed, Lsn end) {
+    private static Stream open(Observed seen, @Nullable Stream last, Lsn confirmed, Lsn end) {
         Stream same = last != null && last.confirmed.equals(confirmed) ? last : null;
-        Long behind = d.since(same == null ? null : same.behindNanos, confirmed.isBefore(end));
+        Long behind = seen.since(same == null ? null : same.behindNanos, confirmed.isBefore(end));
         // The later rounds of a cycle may be seconds later, and still show the same probe.
-        boolean probed = d.seen.evidence().equals(Evidence.NONE);
-        boolean stalled = probed ? d.hasLasted(behind, STALL) : same != null && same.stalled;
+        boolean probed = seen.evidence().equals(Evidence.NONE);
+        boolean stalled = probed ? seen.hasLasted(behind, STALL) : same != null && same.stalled;
         return new Stream(confirmed, behind, stalled, null);
     }
 

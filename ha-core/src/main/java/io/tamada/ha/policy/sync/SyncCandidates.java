@@ -9,8 +9,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.WalSender;
-import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.agent.AgentState;
+import io.tamada.ha.policy.Knowledge;
 import io.tamada.ha.policy.election.Obstacles;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.standby.Upstreams;
@@ -35,38 +34,20 @@ import org.jspecify.annotations.Nullable;
 /// @param memory the confirmations to remember
 public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMemory memory) {
 
-    record Row(
-            MemberName name,
-            Tags tags,
-            boolean mayLead,
-            @Nullable String site,
-            String syncState,
-            Lsn position) {
-
-        boolean isSynchronous() {
-            return syncState.equals("sync") || syncState.equals("quorum");
-        }
-    }
-
     public static SyncCandidates of(
-            DecisionContext d,
-            ClusterView view,
-            LocalPostgres.Primary p,
-            boolean quorum,
-            int wanted) {
-        SiteOrder sites = SiteOrder.of(d);
-        List<Row> eligible = withinLag(d, p, sites.apply(rows(d, view, p)));
-        Stalls stalls = ReplicationState.stalls(d, p.position(), eligible);
-        List<Row> rows = new ArrayList<>(stalls.ordered(eligible));
-        List<Row> unreported = unreported(d, view, p);
+            Knowledge k, ClusterView view, LocalPostgres.Primary p, boolean quorum, int wanted) {
+        SiteOrder sites = SiteOrder.of(k);
+        Stalls stalls = k.memory().replication().stalls();
+        List<StandbyRow> rows = new ArrayList<>(stalls.ordered(eligible(k, view, p)));
+        List<StandbyRow> unreported = unreported(k, view, p);
         // A quorum takes further standbys only if they can be promoted. The fastest ones
         // acknowledge, so it takes none from outside the preferred sites.
 
         Set<MemberName> active = new TreeSet<>();
-        if (AgentState.keysMayReturn(d)) {
+        if (k.memory().agent().keysMayReturn(k.seen())) {
             unreported.forEach(row -> active.add(row.name()));
         }
-        for (Row row : rows) {
+        for (StandbyRow row : rows) {
             if (active.size() < wanted
                     || (quorum
                             && row.mayLead()
@@ -76,13 +57,13 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
             }
         }
         // A standby whose agent is gone cannot be promoted, so it only stays if it is needed.
-        for (Row row : unreported) {
+        for (StandbyRow row : unreported) {
             if (active.size() < wanted) {
                 active.add(row.name());
             }
         }
         rows.addAll(unreported);
-        SyncMemory memory = remembered(d, view, p, rows, quorum);
+        SyncMemory memory = remembered(k, view, p, rows, quorum);
         Set<MemberName> confirmed = new TreeSet<>(memory.ready());
         confirmed.retainAll(active);
         if (!quorum) {
@@ -95,12 +76,18 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
 
     // ---- streaming standbys
 
-    private static List<Row> rows(DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
+    /// Returns the standbys that may be synchronous, best first, whether or not they have stalled.
+    public static List<StandbyRow> eligible(
+            Knowledge k, ClusterView view, LocalPostgres.Primary p) {
+        return withinLag(k, p, SiteOrder.of(k).apply(rows(k, view, p)));
+    }
+
+    private static List<StandbyRow> rows(Knowledge k, ClusterView view, LocalPostgres.Primary p) {
         Map<String, MemberStatus> byName = new HashMap<>();
         for (MemberStatus m : view.members().values()) {
             byName.put(m.name().value().toLowerCase(Locale.ROOT), m);
         }
-        Map<MemberName, Row> rows = new HashMap<>();
+        Map<MemberName, StandbyRow> rows = new HashMap<>();
         Set<MemberName> streaming = new HashSet<>();
         for (WalSender sender : p.server().senders()) {
             MemberStatus m = byName.get(sender.applicationName().toLowerCase(Locale.ROOT));
@@ -110,7 +97,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
                 if (position != null && m.isRunning() && !m.tags().noSync() && !hasDiverged(p, m)) {
                     rows.put(
                             m.name(),
-                            new Row(
+                            new StandbyRow(
                                     m.name(),
                                     m.tags(),
                                     Obstacles.mayLead(m),
@@ -120,8 +107,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
                 }
             }
         }
-        rows.remove(d.me());
-        rows.keySet().removeAll(ApplicationNameConflicts.excluded(d, view));
+        rows.remove(k.me());
+        rows.keySet().removeAll(ApplicationNameConflicts.excluded(k, view));
         rows.values().removeIf(row -> isAboutToLeave(view, row, streaming));
         return sorted(rows);
     }
@@ -137,14 +124,14 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
 
     /// Returns the synchronous standbys that acknowledge commits, although no member key reports
     /// that they run.
-    private static List<Row> unreported(
-            DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
-        List<Row> rows = new ArrayList<>();
+    private static List<StandbyRow> unreported(
+            Knowledge k, ClusterView view, LocalPostgres.Primary p) {
+        List<StandbyRow> rows = new ArrayList<>();
         for (MemberName name : view.sync().value().standbys()) {
             MemberStatus member = view.member(name);
             if ((member == null || (!member.isRunning() && !member.tags().noSync()))
-                    && AbsentStandbys.stillAcknowledges(d, view, name)
-                    && !ApplicationNameConflicts.excluded(d, view).contains(name)) {
+                    && AbsentStandbys.stillAcknowledges(k, view, name)
+                    && !ApplicationNameConflicts.excluded(k, view).contains(name)) {
                 p.server().senders().stream()
                         .filter(s ->
                                 s.isStreaming()
@@ -152,7 +139,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
                         .findFirst()
                         .ifPresent(s ->
                                 rows.add(
-                                        new Row(
+                                        new StandbyRow(
                                                 name,
                                                 Tags.NONE,
                                                 true,
@@ -167,7 +154,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
     }
 
     /// A member leaves this primary for its `replicatefrom` member, if that one receives its WAL.
-    private static boolean isAboutToLeave(ClusterView view, Row row, Set<MemberName> streaming) {
+    private static boolean isAboutToLeave(
+            ClusterView view, StandbyRow row, Set<MemberName> streaming) {
         MemberName relay = Upstreams.preferred(view, row.name(), row.tags());
         return relay != null
                 && !Collections.disjoint(streaming, Upstreams.chain(view, relay))
@@ -184,26 +172,29 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
 
     /// Current synchronous standbys come first unless others have a higher priority. Members that
     /// cannot be promoted come last.
-    private static List<Row> sorted(Map<MemberName, Row> rows) {
-        Comparator<Row> best =
-                Comparator.comparingInt((Row row) -> row.tags().syncPriority())
-                        .thenComparing(Row::syncState)
-                        .thenComparing(Row::position)
+    private static List<StandbyRow> sorted(Map<MemberName, StandbyRow> rows) {
+        Comparator<StandbyRow> best =
+                Comparator.comparingInt((StandbyRow row) -> row.tags().syncPriority())
+                        .thenComparing(StandbyRow::syncState)
+                        .thenComparing(StandbyRow::position)
                         .reversed()
-                        .thenComparing(Row::name);
+                        .thenComparing(StandbyRow::name);
         return rows.values().stream()
-                .sorted(Comparator.comparing((Row row) -> !row.mayLead()).thenComparing(best))
+                .sorted(
+                        Comparator.comparing((StandbyRow row) -> !row.mayLead())
+                                .thenComparing(best))
                 .toList();
     }
 
     /// Lag is measured against the most advanced standby, or against the primary if there is only
     /// one.
-    private static List<Row> withinLag(DecisionContext d, LocalPostgres.Primary p, List<Row> rows) {
-        long limit = d.seen.settings().maximumLagOnSyncnode();
+    private static List<StandbyRow> withinLag(
+            Knowledge k, LocalPostgres.Primary p, List<StandbyRow> rows) {
+        long limit = k.seen().settings().maximumLagOnSyncnode();
         if (limit <= 0 || rows.isEmpty()) {
             return rows;
         }
-        Lsn ahead = Collections.max(rows, Comparator.comparing(Row::position)).position();
+        Lsn ahead = Collections.max(rows, Comparator.comparing(StandbyRow::position)).position();
         Lsn best = rows.size() == 1 ? p.position() : ahead;
         return rows.stream().filter(r -> best.minus(r.position()) <= limit).toList();
     }
@@ -213,12 +204,12 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
     /// A standby is ready once it has all WAL that existed when the setting last changed. Every
     /// later commit was acknowledged under the current setting.
     private static SyncMemory remembered(
-            DecisionContext d,
+            Knowledge k,
             ClusterView view,
             LocalPostgres.Primary p,
-            List<Row> rows,
+            List<StandbyRow> rows,
             boolean quorum) {
-        SyncMemory before = d.memory.replication.sync();
+        SyncMemory before = k.memory().replication().sync();
         SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
         Set<MemberName> listed = running.members();
         Set<MemberName> ready = new HashSet<>(before.ready());
@@ -232,13 +223,13 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
             }
         }
         ready.removeIf(name -> listed.stream().noneMatch(name::sameStandby));
-        for (Row row : rows) {
+        for (StandbyRow row : rows) {
             if (listed.stream().noneMatch(row.name()::sameStandby)) {
                 continue;
             }
             boolean reached = !row.position().isBefore(safe);
             boolean inKey =
-                    !quorum && key.quorum() == 0 && key.isLeader(d.me()) && key.lists(row.name());
+                    !quorum && key.quorum() == 0 && key.isLeader(k.me()) && key.lists(row.name());
             boolean counts = row.syncState().equals(quorum ? "quorum" : "sync");
             if (inKey || (reached && counts)) {
                 ready.add(row.name());

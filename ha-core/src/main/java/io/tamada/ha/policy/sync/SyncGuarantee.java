@@ -33,7 +33,7 @@ public final class SyncGuarantee {
         if (breach == null) {
             return null;
         }
-        ReplicationState.confirmed(d, SyncMemory.UNKNOWN);
+        d.memory.replication = d.memory.replication.confirmed(SyncMemory.UNKNOWN);
         return d.writeSync(Rule.SYNC_KEY_VOID, view, SyncState.of(d.me(), Set.of(), 0), breach);
     }
 

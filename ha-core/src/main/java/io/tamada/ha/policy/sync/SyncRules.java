@@ -13,8 +13,7 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.election.ElectionState;
-import io.tamada.ha.policy.leader.LeaderState;
+import io.tamada.ha.policy.election.Candidates;
 import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;
 import java.util.Objects;
@@ -33,8 +32,9 @@ public record SyncRules(DecisionContext d, ClusterView view) {
             return new SyncStep.Settled();
         }
         boolean quorum = mode.isQuorum() && knowsQuorums(p);
+        noteStalls(p);
         SyncCandidates found = SyncCandidates.of(d, view, p, quorum, mode.wanted());
-        ReplicationState.confirmed(d, found.memory());
+        d.memory.replication = d.memory.replication.confirmed(found.memory());
         SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
         SyncState key = view.sync().value();
         SiteOrder sites = SiteOrder.of(d);
@@ -109,6 +109,20 @@ public record SyncRules(DecisionContext d, ClusterView view) {
     }
 
     /// Versions before 10 would not restart with `ANY` in their configuration.
+    private void noteStalls(LocalPostgres.Primary p) {
+        Stalls.Update update =
+                d.memory
+                        .replication
+                        .stalls()
+                        .seeing(d.seen, p.position(), SyncCandidates.eligible(d, view, p));
+        d.memory.replication = d.memory.replication.with(update.next());
+        for (MemberName standby : update.givenUp()) {
+            d.warn(
+                    "commits wait for %s, which has acknowledged nothing within synchronous_standby_timeout: another standby takes its place"
+                            .formatted(standby));
+        }
+    }
+
     private static boolean knowsQuorums(LocalPostgres postgres) {
         LocalPostgres.Server server = postgres.running();
         return server != null && server.version() >= 100_000;
@@ -131,7 +145,7 @@ public record SyncRules(DecisionContext d, ClusterView view) {
             return setNames(Rule.SYNC_NAMES_OFF, ownNames());
         }
         if (d.failure(Rule.SYNC_NAMES_OFF) == null) {
-            ReplicationState.confirmed(d, SyncMemory.UNKNOWN);
+            d.memory.replication = d.memory.replication.confirmed(SyncMemory.UNKNOWN);
         }
         return null;
     }
@@ -149,12 +163,12 @@ public record SyncRules(DecisionContext d, ClusterView view) {
     /// @return null if it may be promoted
     public @Nullable Decision beforePromotion() {
         ReplicationMode mode = d.seen.settings().replication();
-        ReplicationState.confirmed(d, SyncMemory.UNKNOWN);
+        d.memory.replication = d.memory.replication.confirmed(SyncMemory.UNKNOWN);
         if (!mode.isSynchronous()) {
             return namesBeforePromotion(ownNames());
         }
         SyncState key = view.sync().value();
-        Set<MemberName> others = others(d.me(), key);
+        Set<MemberName> others = Candidates.othersInSyncKey(d.me(), key);
         if (mode.isQuorum() && knowsQuorums(d.seen.postgres())) {
             // The key must name the new leader before its first commit. Otherwise the former leader
             // could return alone and assume that it was the last leader.
@@ -176,16 +190,6 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         return namesBeforePromotion(SyncNames.format(false, number, heirs));
     }
 
-    /// Returns all other members in the key.
-    public static Set<MemberName> others(MemberName me, SyncState key) {
-        Set<MemberName> others = new TreeSet<>(key.standbys());
-        if (key.leader() != null) {
-            others.add(key.leader());
-        }
-        others.removeIf(me::sameStandby);
-        return others;
-    }
-
     /// @return null if the key was written in this HA cycle
     private @Nullable Decision claimKey(SyncState mine) {
         if (refused(Rule.SYNC_KEY_BEFORE_PROMOTION)) {
@@ -193,7 +197,7 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         }
         SyncState key = view.sync().value();
         if (d.memory.leader.syncBeforeClaim() == null && key.includes(d.me())) {
-            LeaderState.replacesSyncKey(d, key);
+            d.memory.leader = d.memory.leader.replacesSyncKey(key);
         }
         return d.notYet(Rule.SYNC_KEY_BEFORE_PROMOTION)
                 ? d.writeSync(Rule.SYNC_KEY_BEFORE_PROMOTION, view, mine)
@@ -222,7 +226,7 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         String problem = d.failure(Rule.SYNC_NAMES_BEFORE_PROMOTION);
         if (problem != null && d.seen.settings().replication().isSynchronous()) {
             // Its first commits would be acknowledged without the required standbys.
-            ElectionState.staysOut(d, true);
+            d.memory.election = d.memory.election.staysOut(d.seen, true);
             return d.release(Rule.SYNC_NAMES_NOT_SET, null, problem);
         }
         return d.notYet(Rule.SYNC_NAMES_BEFORE_PROMOTION)

@@ -7,7 +7,6 @@ import io.tamada.ha.model.SyncState;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.agent.RequestState;
 import io.tamada.ha.policy.election.Candidates;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +64,7 @@ public final class SyncStandbyRelease {
         if (!onDuty) {
             return null;
         }
-        RequestState.releasesSyncDuty(d, true);
+        d.memory.requests = d.memory.requests.releasesSyncDuty(d.seen, true);
         Duration limit = d.loopWait().multipliedBy(2);
         return d.hasLasted(d.memory.requests.syncDutyReleasedAtNanos(), limit)
                 ? d.pass("still a synchronous standby after " + limit.toSeconds() + " s")

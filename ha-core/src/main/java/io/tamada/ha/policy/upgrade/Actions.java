@@ -5,9 +5,9 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.upgrade.UpgradeState.Activity.Kind;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop;
@@ -81,7 +81,7 @@ record Actions(DecisionContext d, ClusterView view) {
     }
 
     Decision blocked(String reason, Duration atMost) {
-        UpgradeState.does(d, Kind.WAITS, reason);
+        d.memory.upgrade = d.memory.upgrade.does(d.seen, Kind.WAITS, reason);
         return again(atMost);
     }
 
@@ -136,18 +136,18 @@ record Actions(DecisionContext d, ClusterView view) {
     private @Nullable Decision backOff(String title, String activity) {
         UpgradeState.Attempt last = d.memory.upgrade.attempts().get(title);
         if (last == null) {
-            UpgradeState.does(d, Kind.WORKS, activity);
+            d.memory.upgrade = d.memory.upgrade.does(d.seen, Kind.WORKS, activity);
             return null;
         }
         Duration delay =
-                DecisionContext.shorter(
+                Durations.shorter(
                         RETRY_MAX, VERY_SOON.multipliedBy(1L << Math.min(last.count() - 1, 10)));
         Decision wait =
                 blocked(
                         last.result() instanceof TaskResult.Failed(String problem, _)
                                 ? activity + " failed: " + problem
                                 : activity,
-                        DecisionContext.shorter(delay, SOON));
+                        Durations.shorter(delay, SOON));
         return d.hasElapsed(last.atNanos(), delay) ? null : wait;
     }
 
@@ -213,7 +213,7 @@ record Actions(DecisionContext d, ClusterView view) {
         if (d.anotherLeads(view) || !d.notYet(Rule.UPGRADE_ACQUIRES)) {
             return await("the leader key");
         }
-        LeaseState.takes(d);
+        d.memory.lease = d.memory.lease.takes(d.seen);
         return d.acquire(Rule.UPGRADE_ACQUIRES, LeaseRequest.Mode.IF_FREE);
     }
 

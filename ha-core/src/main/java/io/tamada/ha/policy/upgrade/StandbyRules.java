@@ -96,8 +96,11 @@ record StandbyRules(DecisionContext d, Actions act, UpgradeRecord record) {
                     d.memory.upgrade.activity().kind() != Kind.HELD_WITHOUT_WAL
                             && view.status().optime().minus(shutdown.at())
                                     <= record.plan().walRetention();
-            UpgradeState.does(
-                    d, keepsWal ? Kind.HELD : Kind.HELD_WITHOUT_WAL, "held on the old version");
+            d.memory.upgrade =
+                    d.memory.upgrade.does(
+                            d.seen,
+                            keepsWal ? Kind.HELD : Kind.HELD_WITHOUT_WAL,
+                            "held on the old version");
             return Actions.again(d.loopWait());
         }
         SystemId own = act.local().systemId();

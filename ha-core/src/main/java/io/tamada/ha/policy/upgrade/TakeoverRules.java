@@ -17,7 +17,7 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.agent.CommonRules;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.leader.LeaderRules;
-import io.tamada.ha.policy.lease.LeaseState;
+import io.tamada.ha.policy.leader.TimelineRules;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.upgrade.LocalState;
@@ -131,7 +131,7 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
                 this::switchKeys,
                 () -> act.isDone(UpgradeTask.ANNOUNCE) ? null : act.run(UpgradeTask.ANNOUNCE),
                 () -> {
-                    LeaseState.trust(d);
+                    d.memory.lease = d.memory.lease.trust(d.seen);
                     return null;
                 });
     }
@@ -170,7 +170,7 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
             case LocalPostgres.Standby standby ->
                     d.first(
                             () -> LeaderRules.guarded(d),
-                            () -> Timelines.reserve(d, act.view(), standby),
+                            () -> TimelineRules.reserve(d, act.view(), standby),
                             () ->
                                     act.begin(
                                             Rule.UPGRADE_PROMOTES,

@@ -6,17 +6,18 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.policy.CoordinationStep;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.agent.LeavingRules;
 import io.tamada.ha.policy.bootstrap.DuplicateName;
+import io.tamada.ha.policy.bootstrap.DuplicateNameRules;
 import io.tamada.ha.policy.leader.LeaderRules;
-import io.tamada.ha.policy.leader.SteppingDown;
+import io.tamada.ha.policy.lease.Demotion;
 import io.tamada.ha.policy.lease.OutageRules;
 import io.tamada.ha.policy.upgrade.UpgradeState.Activity.Kind;
-import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.upgrade.LocalState;
 import io.tamada.ha.upgrade.Stage;
 import io.tamada.ha.upgrade.UpgradeRecord;
@@ -49,7 +50,7 @@ public final class UpgradeRules {
     ///
     /// @return null unless those are suspended
     public static @Nullable Decision instead(DecisionContext d) {
-        UpgradeState.update(d);
+
         if (!d.memory.upgrade.suspended()) {
             return null;
         }
@@ -73,11 +74,11 @@ public final class UpgradeRules {
         }
         Decision own = new UpgradeRules(d, view).background(hold.rule() == Rule.LEADS);
         if (own == null) {
-            UpgradeState.does(d, Kind.WORKS, "");
+            d.memory.upgrade = d.memory.upgrade.does(d.seen, Kind.WORKS, "");
             return hold;
         }
         return own instanceof Decision.Hold(_, Duration atMost)
-                ? new Decision.Hold(hold.rule(), DecisionContext.shorter(atMost, hold.atMost()))
+                ? new Decision.Hold(hold.rule(), Durations.shorter(atMost, hold.atMost()))
                 : own;
     }
 
@@ -99,7 +100,7 @@ public final class UpgradeRules {
             return resume();
         }
         return d.first(
-                () -> DuplicateName.decide(d),
+                () -> DuplicateNameRules.decide(d),
                 this::leave,
                 this::refuseRequest,
                 this::outage,
@@ -119,7 +120,7 @@ public final class UpgradeRules {
                 && !d.seen.postgres().mayAcceptWrites()) {
             return d.coordinate(Rule.UPGRADE_RELEASES, new CoordinationStep.Abandon());
         }
-        UpgradeState.resumed(d);
+        d.memory.upgrade = d.memory.upgrade.resumed();
         d.memory.forgetData();
         return d.holdFor(Actions.AT_ONCE, Rule.UPGRADE_RESUMES_FAILOVER);
     }
@@ -146,19 +147,13 @@ public final class UpgradeRules {
                         why);
     }
 
-    private boolean isWritable() {
-        return d.seen.postgres().mayAcceptWrites()
-                || d.seen.runs(PostgresTask.StartPrimary.class)
-                || d.seen.runs(PostgresTask.Promote.class);
-    }
-
     /// A primary is kept or stopped as usual. No server is started to serve reads.
     private @Nullable Decision outage() {
         if (!(d.seen.store() instanceof StoreAnswer.Silent(String problem))) {
-            SteppingDown.end(d);
+            d.memory.steppingDown = null;
             return null;
         }
-        return isWritable()
+        return d.seen.isWritable()
                 ? new OutageRules(d, problem).decide()
                 : act.blocked("the DCS is unreachable", Actions.SOON);
     }
@@ -169,7 +164,7 @@ public final class UpgradeRules {
         if (d.seen.lease() != null && !mine) {
             return d.coordinate(Rule.LEASE_GONE, new CoordinationStep.Abandon());
         }
-        if (!isWritable() || d.paused()) {
+        if (!d.seen.isWritable() || d.paused()) {
             return null;
         }
         if (d.seen.lease() != null) {
@@ -180,7 +175,7 @@ public final class UpgradeRules {
         }
         return d.entitledFor().compareTo(LeaseMargins.stop(d.effectiveTtl())) <= 0
                         && d.notYet(Rule.FENCE_WITHOUT_LEASE)
-                ? d.fence(Rule.FENCE_WITHOUT_LEASE)
+                ? Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE)
                 : null;
     }
 

@@ -4,7 +4,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observed;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -71,36 +71,38 @@ public record UpgradeState(
                         + Objects.toString(record.successor(), "");
     }
 
-    static void update(DecisionContext d) {
-        UpgradeState s = d.memory.upgrade;
-        UpgradeView upgrade = d.seen.upgrade();
+    public UpgradeState update(Observed seen) {
+        UpgradeView upgrade = seen.upgrade();
         UpgradeRecord record = upgrade.record();
-        ClusterView view = d.seen.view();
-        String phase = phaseOf(record);
-        if (!phase.equals(s.phase)) {
-            s = new UpgradeState(phase, d.seen.now(), null, Map.of(), Activity.NONE, s.suspended);
-        }
+        ClusterView view = seen.view();
+        String now = phaseOf(record);
+        UpgradeState s =
+                now.equals(phase)
+                        ? this
+                        : new UpgradeState(
+                                now, seen.now(), null, Map.of(), Activity.NONE, suspended);
         Long unled =
-                d.since(
+                seen.since(
                         s.unledSinceNanos,
-                        record != null && view != null && isUnled(record, view, d.me()));
-        d.memory.upgrade =
+                        record != null && view != null && isUnled(record, view, seen.name()));
+        UpgradeState next =
                 new UpgradeState(
-                        phase,
+                        now,
                         s.sinceNanos,
                         unled,
                         s.attempts,
                         s.activity,
-                        s.suspended || upgrade.suspendsFailover());
+                        suspended || upgrade.suspendsFailover());
         if (upgrade.step() instanceof UpgradeView.Run(UpgradeStep step, _, TaskResult result)
                 && result != null
-                && phaseOf(step.record()).equals(phase)) {
-            ended(d, step.task().title(), result);
+                && phaseOf(step.record()).equals(now)) {
+            next = next.ended(seen, step.task().title(), result);
         }
-        if (s.suspended
-                && d.seen.task() instanceof TaskView.Ended(PostgresTask task, TaskResult result)) {
-            ended(d, task.title(), result);
-        }
+        return suspended
+                        && seen.task()
+                                instanceof TaskView.Ended(PostgresTask task, TaskResult result)
+                ? next.ended(seen, task.title(), result)
+                : next;
     }
 
     /// No other member holds the lease, and none can get failsafe consent, which members refuse
@@ -119,36 +121,22 @@ public record UpgradeState(
         return (view.isLeaderless() || view.leader().isHeldBy(me)) && !consent;
     }
 
-    private static void ended(DecisionContext d, String title, TaskResult result) {
-        UpgradeState s = d.memory.upgrade;
-        Map<String, Attempt> all = new HashMap<>(s.attempts);
+    private UpgradeState ended(Observed seen, String title, TaskResult result) {
+        Map<String, Attempt> all = new HashMap<>(attempts);
         Attempt before = all.get(title);
-        all.put(title, new Attempt(result, d.seen.now(), before == null ? 1 : before.count + 1));
-        d.memory.upgrade =
-                new UpgradeState(
-                        s.phase,
-                        s.sinceNanos,
-                        s.unledSinceNanos,
-                        Map.copyOf(all),
-                        s.activity,
-                        s.suspended);
+        all.put(title, new Attempt(result, seen.now(), before == null ? 1 : before.count + 1));
+        return new UpgradeState(
+                phase, sinceNanos, unledSinceNanos, Map.copyOf(all), activity, suspended);
     }
 
-    static void does(DecisionContext d, Activity.Kind kind, String text) {
-        UpgradeState s = d.memory.upgrade;
+    public UpgradeState does(Observed seen, Activity.Kind kind, String text) {
         Activity now =
-                new Activity(
-                        kind, text, kind == s.activity.kind ? s.activity.sinceNanos : d.seen.now());
-        d.memory.upgrade =
-                new UpgradeState(
-                        s.phase, s.sinceNanos, s.unledSinceNanos, s.attempts, now, s.suspended);
+                new Activity(kind, text, kind == activity.kind ? activity.sinceNanos : seen.now());
+        return new UpgradeState(phase, sinceNanos, unledSinceNanos, attempts, now, suspended);
     }
 
-    static void resumed(DecisionContext d) {
-        UpgradeState s = d.memory.upgrade;
-        d.memory.upgrade =
-                new UpgradeState(
-                        s.phase, s.sinceNanos, s.unledSinceNanos, Map.of(), Activity.NONE, false);
+    public UpgradeState resumed() {
+        return new UpgradeState(phase, sinceNanos, unledSinceNanos, Map.of(), Activity.NONE, false);
     }
 
     /// Returns the alarms of the upgrade.

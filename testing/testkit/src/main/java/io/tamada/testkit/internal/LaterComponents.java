@@ -3,7 +3,7 @@ package io.tamada.testkit.internal;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.bootstrap.BootstrapState.Founders;
-import io.tamada.ha.policy.standby.ReadFitness;
+import io.tamada.ha.policy.standby.Supply;
 import io.tamada.ha.policy.upgrade.UpgradeState;
 import io.tamada.ha.upgrade.UpgradeView;
 import java.time.Duration;
@@ -29,7 +29,7 @@ final class LaterComponents {
                     Map.entry("ReplicationState.stalls", Memory.EMPTY.replication().stalls()),
                     Map.entry("ReplicationState.streams", Memory.EMPTY.replication().streams()),
                     Map.entry("SlotPlan.absent", Set.of()),
-                    Map.entry("StandbyState.supply", ReadFitness.Supply.UNPROVEN));
+                    Map.entry("StandbyState.supply", Supply.UNPROVEN));
 
     private LaterComponents() {}
 }
