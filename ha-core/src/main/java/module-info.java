@@ -68,31 +68,12 @@ open module io.tamada.ha {
             io.tamada.simulator,
             io.tamada.testkit;
     // The journal's codec reads the records of the policy's memory.
-    exports io.tamada.ha.policy.agent to
-            io.tamada.dcs;
-    exports io.tamada.ha.policy.bootstrap to
+    exports io.tamada.ha.policy.state to
             io.tamada.dcs,
             io.tamada.testkit;
-    exports io.tamada.ha.policy.election to
+    exports io.tamada.ha.policy.questions.election to
             io.tamada.client,
             io.tamada.dcs;
-    exports io.tamada.ha.policy.leader to
-            io.tamada.dcs;
-    exports io.tamada.ha.policy.lease to
-            io.tamada.dcs;
-    exports io.tamada.ha.policy.recovery to
-            io.tamada.dcs;
-    exports io.tamada.ha.policy.slots to
-            io.tamada.dcs;
-    exports io.tamada.ha.policy.standby to
-            io.tamada.dcs,
-            io.tamada.testkit;
-    exports io.tamada.ha.policy.sync to
-            io.tamada.dcs,
-            io.tamada.testkit;
-    exports io.tamada.ha.policy.upgrade to
-            io.tamada.dcs,
-            io.tamada.testkit;
     exports io.tamada.ha.upgrade to
             io.tamada.client,
             io.tamada.dcs,

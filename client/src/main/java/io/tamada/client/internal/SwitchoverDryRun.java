@@ -12,7 +12,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.policy.election.Ballot;
+import io.tamada.ha.policy.questions.election.Ballot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -16,7 +16,7 @@ import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.policy.election.Obstacles;
+import io.tamada.ha.policy.questions.election.Obstacles;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

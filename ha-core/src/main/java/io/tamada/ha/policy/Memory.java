@@ -1,20 +1,20 @@
 package io.tamada.ha.policy;
 
-import io.tamada.ha.policy.agent.AgentState;
-import io.tamada.ha.policy.agent.RequestState;
-import io.tamada.ha.policy.agent.WaitState;
-import io.tamada.ha.policy.bootstrap.BootstrapState;
-import io.tamada.ha.policy.election.ClusterState;
-import io.tamada.ha.policy.election.ElectionState;
-import io.tamada.ha.policy.leader.LeaderState;
-import io.tamada.ha.policy.leader.SteppingDown;
-import io.tamada.ha.policy.lease.FailsafeListState;
-import io.tamada.ha.policy.lease.LeaseState;
-import io.tamada.ha.policy.recovery.RewindState;
-import io.tamada.ha.policy.recovery.StartState;
-import io.tamada.ha.policy.standby.StandbyState;
-import io.tamada.ha.policy.sync.ReplicationState;
-import io.tamada.ha.policy.upgrade.UpgradeState;
+import io.tamada.ha.policy.state.AgentState;
+import io.tamada.ha.policy.state.BootstrapState;
+import io.tamada.ha.policy.state.ClusterState;
+import io.tamada.ha.policy.state.ElectionState;
+import io.tamada.ha.policy.state.FailsafeListState;
+import io.tamada.ha.policy.state.LeaderState;
+import io.tamada.ha.policy.state.LeaseState;
+import io.tamada.ha.policy.state.ReplicationState;
+import io.tamada.ha.policy.state.RequestState;
+import io.tamada.ha.policy.state.RewindState;
+import io.tamada.ha.policy.state.StandbyState;
+import io.tamada.ha.policy.state.StartState;
+import io.tamada.ha.policy.state.SteppingDown;
+import io.tamada.ha.policy.state.UpgradeState;
+import io.tamada.ha.policy.state.WaitState;
 import org.jspecify.annotations.Nullable;
 
 /// The state that the policy carries between HA cycles, one record per concern. A record's
@@ -81,7 +81,7 @@ public record Memory(
         public @Nullable SteppingDown steppingDown;
         public UpgradeState upgrade;
 
-        Draft(Memory from) {
+        public Draft(Memory from) {
             agent = from.agent;
             waits = from.waits;
             requests = from.requests;
@@ -115,7 +115,7 @@ public record Memory(
             steppingDown = null;
         }
 
-        Memory build() {
+        public Memory build() {
             return new Memory(
                     agent,
                     waits,

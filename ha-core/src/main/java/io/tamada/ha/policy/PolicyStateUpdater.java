@@ -1,11 +1,12 @@
 package io.tamada.ha.policy;
 
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.policy.bootstrap.DuplicateName;
-import io.tamada.ha.policy.standby.CopiedData;
-import io.tamada.ha.policy.standby.ReadFitness;
-import io.tamada.ha.policy.sync.ApplicationNameConflicts;
-import io.tamada.ha.policy.sync.AwaitedStandby;
+import io.tamada.ha.policy.questions.DuplicateName;
+import io.tamada.ha.policy.questions.standby.CopiedData;
+import io.tamada.ha.policy.questions.standby.ReadFitness;
+import io.tamada.ha.policy.questions.sync.ApplicationNameConflicts;
+import io.tamada.ha.policy.questions.sync.AwaitedStandby;
+import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 

@@ -380,7 +380,7 @@ public enum Rule {
     }
 
     /// Returns the message with as many placeholders filled as there are details.
-    String sentence(MemberName me, Object... details) {
+    public String sentence(MemberName me, Object... details) {
         String text = sentence.replace("{me}", me.value());
         for (Object detail : details) {
             int gap = text.indexOf("%s");

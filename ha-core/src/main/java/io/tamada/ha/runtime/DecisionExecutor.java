@@ -22,7 +22,7 @@ import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.StoreAnswer;
-import io.tamada.ha.policy.leader.PromotionWal;
+import io.tamada.ha.policy.questions.PromotionWal;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient.Candidacy;

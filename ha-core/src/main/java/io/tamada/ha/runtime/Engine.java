@@ -9,7 +9,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.policy.lease.WriteAuthority;
+import io.tamada.ha.policy.questions.WriteAuthority;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.FailsafePing;

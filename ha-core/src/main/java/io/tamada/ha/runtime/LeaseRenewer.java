@@ -4,7 +4,7 @@ import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.internal.LeaseKeeper;
 import io.tamada.ha.policy.LeaseMargins;
-import io.tamada.ha.policy.lease.WriteAuthority;
+import io.tamada.ha.policy.questions.WriteAuthority;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;

@@ -1,6 +1,6 @@
 package io.tamada.ha.runtime;
 
-import io.tamada.ha.policy.election.Heartbeat;
+import io.tamada.ha.policy.state.Heartbeat;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which changes of member keys a follower reads at once. It must see each lease renewal of

@@ -3,7 +3,7 @@ package io.tamada.ha.runtime;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.policy.Observation;
-import io.tamada.ha.policy.upgrade.UpgradeState;
+import io.tamada.ha.policy.state.UpgradeState;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -6,7 +6,7 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.lease.WriteAuthority;
+import io.tamada.ha.policy.questions.WriteAuthority;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.Watchdog;
 

@@ -5,8 +5,8 @@ import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.policy.agent.Waits;
-import io.tamada.ha.policy.election.AbandonedWal;
+import io.tamada.ha.policy.questions.Waits;
+import io.tamada.ha.policy.state.AbandonedWal;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

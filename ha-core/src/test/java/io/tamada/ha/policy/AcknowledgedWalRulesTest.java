@@ -12,7 +12,7 @@ import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.election.DcsMemory;
+import io.tamada.ha.policy.state.DcsMemory;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -20,7 +20,7 @@ import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.bootstrap.BootstrapState;
+import io.tamada.ha.policy.state.BootstrapState;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;

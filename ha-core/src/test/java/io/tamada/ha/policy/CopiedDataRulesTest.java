@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PromotionObstacle;
-import io.tamada.ha.policy.standby.CopiedData;
+import io.tamada.ha.policy.questions.standby.CopiedData;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

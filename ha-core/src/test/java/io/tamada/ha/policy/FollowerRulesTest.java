@@ -16,7 +16,7 @@ import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;

@@ -4,7 +4,7 @@ import static io.tamada.ha.policy.Answers.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.policy.leader.SteppingDown;
+import io.tamada.ha.policy.state.SteppingDown;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

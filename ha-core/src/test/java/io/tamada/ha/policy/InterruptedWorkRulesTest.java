@@ -7,7 +7,7 @@ import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.Tags;
-import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.Problems;
 import io.tamada.ha.port.PostgresTask;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import static io.tamada.ha.policy.Given.upstreamOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.policy.leader.SteppingDown;
+import io.tamada.ha.policy.state.SteppingDown;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop;
 import io.tamada.ha.port.TaskResult;

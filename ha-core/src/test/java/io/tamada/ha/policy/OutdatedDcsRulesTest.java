@@ -20,7 +20,7 @@ import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.election.Origins;
+import io.tamada.ha.policy.questions.election.Origins;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.upstreamOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SyncState;
-import io.tamada.ha.policy.sync.PriorityPlanner;
-import io.tamada.ha.policy.sync.SyncNames;
-import io.tamada.ha.policy.sync.SyncStep;
+import io.tamada.ha.policy.questions.sync.PriorityPlanner;
+import io.tamada.ha.policy.questions.sync.SyncNames;
+import io.tamada.ha.policy.questions.sync.SyncStep;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;

@@ -8,7 +8,7 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.leader.PromotionWal;
+import io.tamada.ha.policy.questions.PromotionWal;
 import io.tamada.ha.port.ArchiveNeed;
 import java.util.List;
 import java.util.Map;

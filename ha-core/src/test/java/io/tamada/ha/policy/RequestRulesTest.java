@@ -16,7 +16,7 @@ import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.agent.RequestRules;
+import io.tamada.ha.policy.rules.agent.RequestRules;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;

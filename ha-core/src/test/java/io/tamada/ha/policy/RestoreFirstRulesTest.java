@@ -8,7 +8,7 @@ import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Revision;
-import io.tamada.ha.policy.agent.Waits;
+import io.tamada.ha.policy.questions.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -15,7 +15,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;

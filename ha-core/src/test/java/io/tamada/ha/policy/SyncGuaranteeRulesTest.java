@@ -11,7 +11,7 @@ import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.WalSender;
-import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.Problems;
 import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;
 import java.util.List;

@@ -4,8 +4,8 @@ import static io.tamada.ha.policy.QuorumWorld.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.policy.sync.SyncNames;
-import io.tamada.ha.policy.sync.SyncNames.Kind;
+import io.tamada.ha.policy.questions.sync.SyncNames;
+import io.tamada.ha.policy.questions.sync.SyncNames.Kind;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -17,7 +17,7 @@ import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
-import io.tamada.ha.policy.upgrade.UpgradeState;
+import io.tamada.ha.policy.state.UpgradeState;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.upgrade.LocalState;
 import io.tamada.ha.upgrade.Stage;

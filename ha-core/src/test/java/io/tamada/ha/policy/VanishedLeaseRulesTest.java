@@ -12,7 +12,7 @@ import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.policy.state.RewindState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.tamada.ha.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.policy.election.Heartbeat;
+import io.tamada.ha.policy.state.Heartbeat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

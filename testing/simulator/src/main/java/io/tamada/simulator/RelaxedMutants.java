@@ -13,7 +13,7 @@ import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.CoordinationStep;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
-import io.tamada.ha.policy.election.Obstacles;
+import io.tamada.ha.policy.questions.election.Obstacles;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.internal.RelayedPostgres;
 import io.tamada.ha.time.Deadline;

@@ -5,7 +5,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.standby.Upstreams;
+import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.simulator.world.PostgresPort;

@@ -11,7 +11,7 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.Problems;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.world.Branch;

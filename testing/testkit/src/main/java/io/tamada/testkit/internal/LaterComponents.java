@@ -2,9 +2,9 @@ package io.tamada.testkit.internal;
 
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.policy.Memory;
-import io.tamada.ha.policy.bootstrap.BootstrapState.Founders;
-import io.tamada.ha.policy.standby.Supply;
-import io.tamada.ha.policy.upgrade.UpgradeState;
+import io.tamada.ha.policy.state.BootstrapState.Founders;
+import io.tamada.ha.policy.state.Supply;
+import io.tamada.ha.policy.state.UpgradeState;
 import io.tamada.ha.upgrade.UpgradeView;
 import java.time.Duration;
 import java.util.List;

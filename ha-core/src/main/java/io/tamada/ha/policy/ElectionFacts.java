@@ -1,0 +1,18 @@
+package io.tamada.ha.policy;
+
+/// The codes with which the winner of an election records how the former leader's term ended, whose
+/// own journal may be unavailable. They are stored in the journal, and must not change.
+public final class ElectionFacts {
+
+    /// The key for the name of the former leader. It is absent if that is unknown.
+    public static final String FORMER_LEADER = "former_leader";
+
+    /// The key for one of the values below. It is absent if the end was not planned.
+    public static final String CAUSE = "cause";
+
+    public static final String SWITCHOVER = "switchover";
+    public static final String MANUAL_FAILOVER = "manual_failover";
+    public static final String SHUTDOWN = "shutdown";
+
+    private ElectionFacts() {}
+}

@@ -1,5 +1,0 @@
-/// What every member does: operators' requests, pauses, tasks, waits and routine work.
-@NullMarked
-package io.tamada.ha.policy.agent;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Creating a cluster, joining it, and checking that the data and the name belong to it.
-@NullMarked
-package io.tamada.ha.policy.bootstrap;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The leader race, and what it needs to know about the other members.
-@NullMarked
-package io.tamada.ha.policy.election;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Promoting, leading, publishing and stepping down.
-@NullMarked
-package io.tamada.ha.policy.leader;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,104 @@
+package io.tamada.ha.policy.questions;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Outcome;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.StoreAnswer;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// What a question may read: the observation, and the memory as the rules have left it so far.
+/// Nothing can be changed or decided through it.
+public interface Knowledge {
+
+    Observation seen();
+
+    /// Unlike [Observation#memory], this includes the transitions of the current decision.
+    Memory memory();
+
+    default MemberName me() {
+        return seen().name();
+    }
+
+    default boolean paused() {
+        return seen().paused();
+    }
+
+    default boolean anotherLeads(ClusterView view) {
+        return seen().anotherLeads(view);
+    }
+
+    default boolean standbyCluster() {
+        return seen().standbyCluster();
+    }
+
+    default Duration ttl() {
+        return seen().ttl();
+    }
+
+    default Duration retryTimeout() {
+        return seen().retryTimeout();
+    }
+
+    default Duration loopWait() {
+        return seen().loopWait();
+    }
+
+    default boolean hasElapsed(long sinceNanos, Duration ago) {
+        return seen().hasElapsed(sinceNanos, ago);
+    }
+
+    default boolean hasLasted(@Nullable Long sinceNanos, Duration atLeast) {
+        return seen().hasLasted(sinceNanos, atLeast);
+    }
+
+    default boolean applied(Rule rule) {
+        return seen().applied(rule);
+    }
+
+    default @Nullable Outcome outcome(Rule rule) {
+        return seen().outcome(rule);
+    }
+
+    default boolean notYet(Rule rule) {
+        return seen().notYet(rule);
+    }
+
+    /// Returns the effective tags.
+    default Tags tags() {
+        return memory().standby().stream().inForce(seen().me().tags());
+    }
+
+    /// Returns the unfiltered DCS state, including keys that an election may ignore.
+    default ClusterView storedView() {
+        return ((StoreAnswer.Seen) seen().store()).view();
+    }
+
+    /// Whether the cluster has had no leader for this long.
+    default boolean raceLasts(Duration atLeast) {
+        return hasLasted(memory().election().sinceNanos(), atLeast);
+    }
+
+    default @Nullable PeerAnswer answerOf(MemberName peer) {
+        PeerAnswer answer = seen().evidence().peers().get(peer);
+        return answer == null && memory().cluster().foundUnreachable(seen(), peer)
+                ? new PeerAnswer.Silent("no response just before its lease expired")
+                : answer;
+    }
+
+    /// Returns the start timeout: that of a restart request, or the configured one. A
+    /// `primary_start_timeout` of 0 applies only to crashes, because every start takes time.
+    default Duration startTimeout() {
+        Duration requested = memory().start().timeout();
+        Duration configured = seen().settings().primaryStartTimeout();
+        if (requested != null) {
+            return requested;
+        }
+        return configured.isZero() ? Duration.ofMinutes(5) : configured;
+    }
+}

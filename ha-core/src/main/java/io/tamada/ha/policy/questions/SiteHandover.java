@@ -1,0 +1,47 @@
+package io.tamada.ha.policy.questions;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Observation;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the demotion of a running cluster lossless. Before it stops, the primary names itself in
+/// [StandbyCluster#HANDOVER_FROM]. It removes its name when the other site has all its WAL. Until
+/// then no member is rewound, and only an operator can give that WAL up.
+public final class SiteHandover {
+
+    private SiteHandover() {}
+
+    /// Whether this cluster may have WAL from before its demotion that the other site lacks.
+    public static boolean isOpen(Observation seen) {
+        return source(seen) != null && from(seen) != null;
+    }
+
+    public static @Nullable String from(Observation seen) {
+        return StandbyCluster.handoverFrom(seen.settings().document());
+    }
+
+    /// Returns null if there is no server to ask.
+    public static @Nullable Upstream source(Observation seen) {
+        StandbyCluster remote = seen.settings().standbyCluster();
+        return remote == null || remote.host() == null ? null : new Upstream.Remote(remote);
+    }
+
+    /// Returns the standby leader's alarm; null if there is none.
+    public static @Nullable Problem problem(Observation seen) {
+        return isOpen(seen)
+                        && seen.lease() != null
+                        && seen.postgres() instanceof LocalPostgres.Standby
+                ? AlarmCode.SITE_HANDOVER_INCOMPLETE.problem(
+                        "the other site is not known to have the last WAL of "
+                                + from(seen)
+                                + ", so its promotion may lose commits; this cluster keeps them and is not rewound",
+                        "if the other site is still a standby cluster, wait for it or run promote-cluster here; to give the commits up, run: tamadactl edit-config -s "
+                                + StandbyCluster.HANDOVER_FROM
+                                + "=")
+                : null;
+    }
+}

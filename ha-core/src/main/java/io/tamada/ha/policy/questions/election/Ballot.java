@@ -1,0 +1,308 @@
+package io.tamada.ha.policy.questions.election;
+
+import io.tamada.ha.health.Objection;
+import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.health.internal.Eligibility;
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PeerAnswer.Answered;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Who leads next. The election, the verdict, the choice of a successor and the dry run of a
+/// switchover all ask this one pure function, which does not know on which member it runs. Members
+/// that have the same facts therefore agree, and none waits for a peer that excludes itself.
+///
+/// 1. The filter removes the members to which there is an [Objection], and in quorum mode those
+///    that the [Quorum] does not confirm.
+/// 2. The [Ranking] orders the rest. The best win, and the DCS grants the lease to one of them.
+/// 3. A [Veto] is the only reason why nobody wins.
+public final class Ballot {
+
+    /// The outcome of a ballot.
+    public sealed interface Result {}
+
+    /// The members that request the lease, best first.
+    public record Winners(List<MemberName> names) implements Result {}
+
+    /// Nobody requests the lease.
+    public record Blocked(Veto veto, String why) implements Result {}
+
+    private final Eligibility rules;
+    private final Race race;
+    private final Map<MemberName, List<Objection>> objections = new TreeMap<>();
+    private final List<Contender> all = new ArrayList<>();
+    private final Quorum quorum;
+
+    private Ballot(
+            Eligibility rules,
+            Collection<MemberName> members,
+            Function<MemberName, PeerAnswer> answers,
+            Set<Reason> waived,
+            Race race) {
+        this.rules = rules;
+        this.race = race;
+        for (MemberName name : members.stream().sorted().distinct().toList()) {
+            PeerAnswer answer = answers.apply(name);
+            List<Objection> found =
+                    rules.objections(name, answer).stream()
+                            .filter(o -> !waived.contains(o.reason()))
+                            .filter(o ->
+                                    o.reason() != Reason.NOT_IN_FAILSAFE
+                                            || !FailsafeMembers.joinsUnlisted(
+                                                    rules, name, race.overdue(), answers))
+                            .toList();
+            objections.put(name, found);
+            if (answer instanceof Answered a) {
+                all.add(new Contender(name, a, found));
+            }
+        }
+        this.quorum = new Quorum(rules, all, race.lastLeader());
+    }
+
+    /// Returns the ballot of an election. Nobody receives WAL then, and in quorum mode votes can
+    /// show that a member outside `/sync` has every commit.
+    ///
+    /// @param answers what each member has reported, also one that does not take part
+    public static Ballot election(
+            Eligibility rules,
+            Collection<MemberName> members,
+            Function<MemberName, PeerAnswer> answers,
+            Race race) {
+        Set<Reason> waived =
+                rules.needsQuorum()
+                        ? Set.of(Reason.NO_WAL, Reason.NOT_SYNCHRONOUS)
+                        : Set.of(Reason.NO_WAL);
+        return new Ballot(rules, members, answers, waived, race);
+    }
+
+    /// Returns the ballot of the members that could replace a leader which still holds the lease.
+    ///
+    /// @param waived the objections that the caller accepts, or checks in another way
+    public static Ballot succession(
+            Eligibility rules,
+            Collection<MemberName> members,
+            Function<MemberName, PeerAnswer> answers,
+            Set<Reason> waived) {
+        return new Ballot(
+                rules, members, answers, waived, new Race(false, rules.view().leaderName(), null));
+    }
+
+    /// Returns what speaks against a member, apart from votes; empty for a candidate.
+    public List<Objection> objections(MemberName name) {
+        return Objects.requireNonNull(objections.get(name), "not on the ballot");
+    }
+
+    /// Returns the members without an objection, best first.
+    public List<MemberName> candidates() {
+        return names(ranked());
+    }
+
+    /// Returns how many members can vote in quorum mode.
+    public long voters() {
+        return quorum.voters();
+    }
+
+    /// Whether enough members can vote for this one to win, if it turns out to have the most WAL.
+    public boolean canBeConfirmed(MemberName name) {
+        return !rules.needsQuorum()
+                || voters() > rules.view().sync().value().quorum()
+                || quorum.ledLast(contender(name));
+    }
+
+    /// Returns the winners, or why there are none.
+    public Result result() {
+        for (Contender member : all) {
+            if (!member.answer().inRecovery()) {
+                return new Blocked(Veto.ACCEPTS_WRITES, member.name() + " still accepts writes");
+            }
+        }
+        List<Contender> candidates = ranked();
+        if (candidates.isEmpty()) {
+            return new Blocked(Veto.NO_CANDIDATE, "no member can be promoted");
+        }
+        List<Contender> best = best();
+        if (best.isEmpty()) {
+            return new Blocked(Veto.TOO_FEW_VOTES, quorum.shortfall(candidates.getFirst()));
+        }
+        List<Contender> winners = best.stream().filter(c -> veto(c) == null).toList();
+        return winners.isEmpty()
+                ? Objects.requireNonNull(veto(best.getFirst()))
+                : new Winners(names(winners));
+    }
+
+    /// Returns the confirmed members that no other precedes.
+    private List<Contender> best() {
+        List<Contender> left =
+                all.stream()
+                        .filter(c -> c.isCandidate() || isAwaited(c))
+                        .filter(quorum::confirms)
+                        .toList();
+        Comparator<Contender> order = Ranking.of(left, rules.view(), race);
+        return left.stream()
+                .filter(c ->
+                        left.stream()
+                                .noneMatch(other ->
+                                        order.compare(other, c) < 0 && !yieldsTo(other, c)))
+                .sorted(order)
+                .toList();
+    }
+
+    /// Whether a member that is not ready keeps its place in the order.
+    private boolean isAwaited(Contender member) {
+        return race.overdue()
+                ? !race.abandonsWal() && isFarAhead(member)
+                : member.mayBecomeCandidate();
+    }
+
+    /// Whether a member that is not ready has more WAL than a failover may lose. In a standby
+    /// cluster the source has that WAL too.
+    private boolean isFarAhead(Contender member) {
+        return member.mayBecomeCandidate()
+                && !rules.settings().isStandbyCluster()
+                && all.stream()
+                        .filter(Contender::isCandidate)
+                        .allMatch(c ->
+                                !c.wal().isLaterThan(member.wal())
+                                        && member.position().minus(c.position())
+                                                > rules.settings().maximumLagOnFailover());
+    }
+
+    /// Returns the member with the most WAL among those that are far ahead of every candidate, but
+    /// not ready; null if there is none.
+    public @Nullable Contender farAhead() {
+        return all.stream()
+                .filter(c -> !c.isCandidate() && isFarAhead(c))
+                .max(Comparator.comparing(Contender::position))
+                .orElse(null);
+    }
+
+    /// Nobody waits for the former leader, which may have failed for a reason, unless its further
+    /// WAL may hold commits. With synchronous standbys those are commits that did not wait, and the
+    /// lag limit applies to them.
+    private boolean yieldsTo(Contender ahead, Contender other) {
+        boolean sync = rules.isSynchronous();
+        boolean former =
+                sync
+                        ? rules.view().sync().value().isLeader(ahead.name())
+                        : ahead.name().equals(race.lastLeader());
+        return former
+                && !ahead.wal().isLaterThan(other.wal())
+                && !ahead.wal().relationTo(other.wal()).isDiverged()
+                && ahead.position().minus(other.position())
+                        <= (sync ? rules.settings().maximumLagOnFailover() : 0);
+    }
+
+    private @Nullable Blocked veto(Contender best) {
+        if (!best.isCandidate()) {
+            return new Blocked(
+                    Veto.NOT_READY,
+                    "%s goes first for a limited time, although it %s"
+                            .formatted(best.name(), best.objections().getFirst().sentence()));
+        }
+        return all.stream()
+                .map(holder -> vetoOfWal(rules, holder, best))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Returns why a member that has responded does not win; null if it does.
+    public @Nullable String against(MemberName name) {
+        Contender me = contender(name);
+        if (!me.isCandidate()) {
+            return "this member " + me.objections().getFirst().sentence();
+        }
+        return switch (result()) {
+            case Winners(var names) when names.contains(name) -> null;
+            case Blocked blocked when blocked.veto() != Veto.TOO_FEW_VOTES -> blocked.why();
+            case Winners(var names)
+                    when quorum.confirms(me)
+                            || contender(names.getFirst()).position().isAfter(me.position()) ->
+                    standing(names.getFirst(), name);
+            case Winners _, Blocked _ -> quorum.shortfall(me);
+        };
+    }
+
+    /// Describes another member from the point of view of one that has responded.
+    public String standing(MemberName other, MemberName me) {
+        return all.stream().anyMatch(c -> c.name().equals(other))
+                ? Standing.of(rules, race, contender(other), contender(me))
+                : other + " " + objections(other).getFirst().sentence();
+    }
+
+    private Contender contender(MemberName name) {
+        return all.stream().filter(c -> c.name().equals(name)).findFirst().orElseThrow();
+    }
+
+    private List<Contender> ranked() {
+        List<Contender> candidates = all.stream().filter(Contender::isCandidate).toList();
+        return candidates.stream().sorted(Ranking.of(candidates, rules.view(), race)).toList();
+    }
+
+    private static List<MemberName> names(List<Contender> some) {
+        return some.stream().map(Contender::name).toList();
+    }
+
+    /// Returns the veto that the WAL of one member holds against a candidate; null for none.
+    private static @Nullable Blocked vetoOfWal(
+            Eligibility rules, Contender holder, Contender candidate) {
+        if (!holder.wal().isLaterThan(candidate.wal()) || holder.has(Reason.OTHER_PROMOTION)) {
+            return null;
+        }
+        int timeline = holder.wal().timeline();
+        boolean farAhead =
+                holder.position().minus(candidate.position())
+                        > rules.settings().maximumLagOnFailover();
+        if (farAhead && showsUnpublishedCommits(rules, holder)) {
+            return new Blocked(
+                    Veto.UNPUBLISHED_COMMITS,
+                    "%s is ahead by more than maximum_lag_on_failover, at %s of timeline %s"
+                            .formatted(holder.name(), holder.position(), timeline));
+        }
+        boolean losesTooMuch =
+                farAhead
+                        || rules.settings().replication().isSynchronous()
+                        || holder.wal().relationTo(candidate.wal()).isDiverged();
+        return losesTooMuch && showsOutdatedDcs(rules, holder)
+                ? new Blocked(
+                        Veto.UNKNOWN_TIMELINE,
+                        "%s is on timeline %s, and %s on timeline %s; the DCS may be older than the data"
+                                .formatted(
+                                        holder.name(),
+                                        timeline,
+                                        candidate.name(),
+                                        candidate.wal().timeline()))
+                : null;
+    }
+
+    /// The published position says nothing about the lag behind a leader that has only reserved its
+    /// timeline. Waiting makes sense only if that leader could win when it returns.
+    private static boolean showsUnpublishedCommits(Eligibility rules, Contender holder) {
+        ClusterStatus.Reservation last = rules.view().status().reservation();
+        return !rules.isSynchronous()
+                && last != null
+                && last.timeline().value() == holder.wal().timeline()
+                && !last.member().equals(holder.name())
+                && !rules.isOutOfFailsafe(last.member());
+    }
+
+    /// A member that was promoted without the lease proves nothing. One without a lineage does not
+    /// say whether that is why it cannot be promoted.
+    private static boolean showsOutdatedDcs(Eligibility rules, Contender holder) {
+        Answered a = holder.answer();
+        return !Timelines.isAnnounced(rules.view(), holder.wal().timeline())
+                && !a.hasDiverged()
+                && (a.lineage().isKnown() || !a.watchdogFailed())
+                && (rules.isSynchronous() || !holder.has(Reason.NOFAILOVER));
+    }
+}

@@ -1,0 +1,64 @@
+package io.tamada.ha.policy.questions.election;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.state.RequestState;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// What the switchover or failover request in the DCS means for an election.
+public final class FailoverRequests {
+
+    /// The minimum allowance for clock skew between members, however short `loop_wait` is.
+    private static final Duration CLOCKS_DIFFER = Duration.ofSeconds(10);
+
+    private FailoverRequests() {}
+
+    /// Returns the request if it is due. A request scheduled for later does not affect an unplanned
+    /// race.
+    public static @Nullable FailoverRequest dueRequest(Knowledge k, ClusterView view) {
+        if (view.failover() == null) {
+            return null;
+        }
+        FailoverRequest request = view.failover().value();
+        if (request instanceof FailoverRequest.Switchover(_, _, FailoverRequest.Schedule at, _)
+                && at != null
+                && (k.paused() || at.instant() == null || isForLater(k, at.instant()))) {
+            return null;
+        }
+        return request;
+    }
+
+    /// Patroni and earlier releases leave the time in a request that they carry out, and their
+    /// clock may be ahead of the local one.
+    private static boolean isForLater(Knowledge k, Instant due) {
+        boolean longTurns = k.loopWait().compareTo(CLOCKS_DIFFER) > 0;
+        return due.isAfter(k.seen().wall().plus(longTurns ? k.loopWait() : CLOCKS_DIFFER));
+    }
+
+    /// A request has one ttl without a leader. An operator may make it long after the race began.
+    public static boolean requestHasHadItsTurn(Knowledge k) {
+        RequestState.Pending pending = k.memory().requests().pending();
+        return k.raceLasts(k.ttl())
+                && (pending == null || k.hasElapsed(pending.sinceNanos(), k.ttl()));
+    }
+
+    /// Whether this member is the former leader and the requested successor has not taken over. In
+    /// maintenance mode it is the only other eligible member, because it would still be the leader
+    /// without that request.
+    public static boolean handedOver(
+            Knowledge k, ClusterView view, @Nullable FailoverRequest request) {
+        return request != null && k.me().equals(formerLeader(k, view));
+    }
+
+    public static @Nullable MemberName formerLeader(Knowledge k, ClusterView view) {
+        if (Candidates.syncActive(k, view)) {
+            return view.sync().value().leader();
+        }
+        ClusterView before = k.memory().cluster().lastHealthy();
+        return before == null ? null : before.leaderName();
+    }
+}

@@ -1,0 +1,55 @@
+package io.tamada.ha.policy.questions.election;
+
+import io.tamada.ha.health.internal.Eligibility;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.PeerAnswer;
+import java.util.function.Function;
+
+/// What the failsafe list shows about its members, and who may lead without being in it.
+public final class FailsafeMembers {
+
+    /// A fragment of the member's URL, which Patroni and earlier releases ignore.
+    public static final String STOPPED = "#stopped";
+
+    private FailsafeMembers() {}
+
+    /// Whether the member has noted in the list that its primary has stopped.
+    public static boolean hasStopped(FailsafeList list, MemberName name) {
+        return list.members().getOrDefault(name, "").endsWith(STOPPED);
+    }
+
+    /// Whether all other members in the list have responded as standbys, or stopped their server
+    /// when they last held the lease.
+    public static boolean allOthersFollow(
+            ClusterView view, MemberName member, Function<MemberName, PeerAnswer> answers) {
+        FailsafeList list = view.failsafe().value();
+        return list.members().keySet().stream()
+                .filter(name -> !name.equals(member))
+                .allMatch(name ->
+                        answers.apply(name) instanceof PeerAnswer.Answered a
+                                ? a.inRecovery()
+                                : hasStopped(list, name));
+    }
+
+    /// A member outside the failsafe list cannot know whether a primary runs by consent. If it [may
+    /// be needed][#mayJoinUnlisted], it joins once the listed members have had one ttl, if all of
+    /// them respond as standbys.
+    public static boolean joinsUnlisted(
+            Eligibility rules,
+            MemberName name,
+            boolean overdue,
+            Function<MemberName, PeerAnswer> answers) {
+        return mayJoinUnlisted(rules, name, overdue)
+                && allOthersFollow(rules.view(), name, answers);
+    }
+
+    /// Whether a member outside the failsafe list may be the only candidate: `/sync` names it, or
+    /// it alone may have followed the source of a standby cluster to a later timeline.
+    public static boolean mayJoinUnlisted(Eligibility rules, MemberName name, boolean overdue) {
+        return overdue
+                && (rules.settings().isStandbyCluster()
+                        || (rules.isSynchronous() && rules.view().sync().value().includes(name)));
+    }
+}

@@ -1,0 +1,77 @@
+package io.tamada.ha.policy.questions.election;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.policy.Durations;
+import io.tamada.ha.policy.questions.Knowledge;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Handles members that reported no WAL position although their keys show that they are alive. They
+/// are queried again for a limited time, because one of them may have the only copy of some
+/// commits.
+public final class LivePeers {
+
+    /// Three rounds of requests.
+    private static final Duration WAIT_MAX = Duration.ofSeconds(6);
+
+    private static final Set<PostgresState> ABOUT_TO_ANSWER =
+            Set.of(PostgresState.RUNNING, PostgresState.STARTING, PostgresState.RESTARTING);
+
+    private LivePeers() {}
+
+    public static Duration limit(Knowledge k) {
+        return Durations.shorter(WAIT_MAX, k.retryTimeout());
+    }
+
+    /// Returns the members that the best responding candidate still waits for. In synchronous mode
+    /// it already has every acknowledged commit, unless the keys are in doubt.
+    ///
+    /// @param rivals members on a timeline that the DCS does not know; they are given time to start
+    public static Set<MemberName> awaitedInRace(
+            Knowledge k,
+            ClusterView view,
+            Collection<Peer> peers,
+            @Nullable MemberName formerLeader,
+            Set<MemberName> rivals) {
+        Set<MemberName> awaited = new TreeSet<>();
+        if (!k.raceLasts(k.startTimeout())) {
+            peers.stream()
+                    .map(Peer::name)
+                    .filter(name -> rivals.contains(name) && !hasShownAllWal(k, name))
+                    .forEach(awaited::add);
+        }
+        boolean safe = Candidates.syncActive(k, view) && !k.memory().lease().isDoubted();
+        if (!safe && !k.raceLasts(limit(k))) {
+            unanswered(k, view, peers)
+                    .filter(m -> m.knownState().filter(ABOUT_TO_ANSWER::contains).isPresent())
+                    .map(MemberStatus::name)
+                    .filter(name -> !name.equals(formerLeader))
+                    .forEach(awaited::add);
+        }
+        return awaited;
+    }
+
+    /// A standby that has just started reports less WAL than it has. One tagged `nofailover` may be
+    /// a delayed standby, which would never catch up.
+    static boolean hasShownAllWal(Knowledge k, MemberName name) {
+        return k.answerOf(name) instanceof PeerAnswer.Answered a
+                && (!a.replaying() || a.tags().noFailover());
+    }
+
+    /// Returns the keys of the peers that did not respond.
+    public static Stream<MemberStatus> unanswered(
+            Knowledge k, ClusterView view, Collection<Peer> peers) {
+        return peers.stream()
+                .filter(peer -> !(k.answerOf(peer.name()) instanceof PeerAnswer.Answered))
+                .flatMap(peer -> Stream.ofNullable(view.member(peer.name())));
+    }
+}

@@ -1,0 +1,68 @@
+package io.tamada.ha.policy.questions.election;
+
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.standby.CopiedData;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Maintains [ClusterStatus#losslessEnds]. A commit record does not show whether its client got a
+/// response, and the present replication mode says nothing about an earlier failover. Only the
+/// winner of that election knows whether it had every acknowledged commit.
+public final class LosslessEnds {
+
+    private static final int KEPT_MAX = 6;
+
+    private LosslessEnds() {}
+
+    /// Returns what holds once this standby is promoted.
+    ///
+    /// @param end the end of its WAL
+    public static Map<Timeline, Lsn> withPromotion(
+            Knowledge k, ClusterView view, Timeline own, Lsn end) {
+        Map<Timeline, Lsn> ends = new HashMap<>(before(view.status(), own));
+        // The standby may have switched to its timeline without the WAL that leads there.
+        ends.values().removeIf(earlier -> earlier.isAfter(end));
+        // An earlier winner may have accepted a loss, and then rewritten `/sync`.
+        boolean inherited =
+                view.status().reservation() == null
+                        || view.status().losslessEnds().containsKey(own);
+        if (inherited && hasAllAcknowledged(k, view)) {
+            ends.put(own, end);
+        }
+        return ends;
+    }
+
+    /// An election guarantees that if all commits have waited. An operator may choose any member.
+    private static boolean hasAllAcknowledged(Knowledge k, ClusterView view) {
+        SyncState sync = view.sync().value();
+        boolean chosen =
+                view.failover() != null
+                        && view.failover().value() instanceof FailoverRequest.Failover;
+        boolean confirmedAll = sync.includes(k.me()) && sync.quorum() == 0;
+        return Candidates.syncActive(k, view)
+                && view.status().acknowledged() != null
+                && !CopiedData.isBehind(k.seen())
+                && !OutdatedDcs.isOutdated(k, view)
+                && (confirmedAll || (!chosen && Candidates.quorumActive(k, view)));
+    }
+
+    /// Returns the entries that a leader on this timeline keeps. Its own has not ended after all.
+    ///
+    /// @param current null if unknown
+    public static Map<Timeline, Lsn> before(ClusterStatus status, @Nullable Timeline current) {
+        return status.losslessEnds().entrySet().stream()
+                .filter(end -> current != null && end.getKey().isBefore(current))
+                .sorted(Comparator.comparingInt(end -> -end.getKey().value()))
+                .limit(KEPT_MAX)
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+}

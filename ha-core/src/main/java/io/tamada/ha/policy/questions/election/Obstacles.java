@@ -1,0 +1,58 @@
+package io.tamada.ha.policy.questions.election;
+
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.questions.recovery.Connections;
+import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.standby.CopiedData;
+import java.util.EnumSet;
+import java.util.Set;
+
+/// Finds what keeps the local member from being promoted, so that the others do not wait for it.
+public final class Obstacles {
+
+    /// The field of the member key that lists them.
+    public static final String FIELD = "promotion_obstacles";
+
+    private Obstacles() {}
+
+    /// Whether the member's key shows neither the tag `nofailover` nor an obstacle.
+    public static boolean mayLead(MemberStatus member) {
+        return !member.tags().noFailover() && member.extra().at(FIELD) == null;
+    }
+
+    /// Whether the member reports `watchdog_failed`, for which Patroni and earlier releases pass it
+    /// over at once.
+    public static boolean exclude(Set<PromotionObstacle> obstacles) {
+        return obstacles.stream().anyMatch(o -> o != PromotionObstacle.DCS_UNREACHABLE);
+    }
+
+    /// @param memory the state left by the last HA cycle
+    public static Set<PromotionObstacle> of(Observation seen, Memory memory) {
+        Set<PromotionObstacle> found = EnumSet.noneOf(PromotionObstacle.class);
+        if (!seen.watchdogHealthy()) {
+            found.add(PromotionObstacle.WATCHDOG);
+        }
+        if (Problems.ofStorage(seen) != null) {
+            found.add(PromotionObstacle.STORAGE);
+        }
+        if (Problems.ofOtherBranch(seen, memory) != null) {
+            found.add(PromotionObstacle.DIVERGED);
+        }
+        if (seen.lease() == null && Connections.refusesClients(seen)) {
+            found.add(PromotionObstacle.UNRESPONSIVE);
+        }
+        if (seen.lease() == null && memory.election().staysOutAt(seen.now())) {
+            found.add(PromotionObstacle.BACKOFF);
+        }
+        if (CopiedData.isBehind(seen)) {
+            found.add(PromotionObstacle.NOT_CAUGHT_UP);
+        }
+        if (seen.view() == null) {
+            found.add(PromotionObstacle.DCS_UNREACHABLE);
+        }
+        return found;
+    }
+}

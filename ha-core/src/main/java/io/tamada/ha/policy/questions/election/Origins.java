@@ -1,0 +1,160 @@
+package io.tamada.ha.policy.questions.election;
+
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.TimelineOrigin;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.port.PostgresTask;
+import org.jspecify.annotations.Nullable;
+
+/// Determines whether the local timeline is the cluster's. A timeline that the DCS lacks means
+/// either that the DCS was restored, or that someone promoted a standby. Only what was observed at
+/// the time tells them apart, so it is stored with the data.
+public final class Origins {
+
+    private Origins() {}
+
+    /// Whether the local timeline is known to have begun under the lease, or to have been adopted.
+    static boolean isAuthorized(Observation seen) {
+        TimelineOrigin origin = of(seen);
+        return origin != null && origin.authorized();
+    }
+
+    /// Whether the local server is known to have been promoted without the lease.
+    public static boolean isUnauthorized(Observation seen) {
+        TimelineOrigin origin = of(seen);
+        return origin != null && !origin.authorized();
+    }
+
+    /// Returns what must replace the stored origin; null if it stays. A task may be replacing the
+    /// data, so it defers all but a promotion by hand, whose evidence the next start erases. A
+    /// server in recovery passes through earlier timelines.
+    public static @Nullable TimelineOrigin toStore(Observation seen) {
+        TimelineOrigin stored = seen.origin();
+        TimelineOrigin now = of(seen);
+        boolean promotedByHand =
+                seen.postgres() instanceof LocalPostgres.Primary
+                        && now != null
+                        && !now.authorized();
+        if (seen.task() instanceof TaskView.Running && !promotedByHand) {
+            return null;
+        }
+        if (now == null || stored == null) {
+            return now;
+        }
+        boolean replays =
+                !hasWritten(seen)
+                        && now.promotion().timeline().isBefore(stored.promotion().timeline());
+        return replays || now.equals(stored) ? null : now;
+    }
+
+    /// Returns the origin of the local timeline; null if it is unknown.
+    private static @Nullable TimelineOrigin of(Observation seen) {
+        Lineage mine = seen.data().lineage();
+        if (!mine.isKnown()) {
+            return null;
+        }
+        TimelineOrigin stored = seen.origin();
+        if (stored != null && stored.describes(mine) && (stored.authorized() || !isInUse(seen))) {
+            return stored;
+        }
+        if (isHalfRewound(seen)) {
+            return null;
+        }
+        Lineage.Promotion latest = mine.promotions().getLast();
+        ClusterView view = seen.view();
+        if (isInUse(seen) || (view != null && isExpected(seen, view))) {
+            return new TimelineOrigin(latest, true);
+        }
+        if (view != null && continuesOwnTimeline(seen, view)) {
+            // It is adopted when it leads. If another member leads first, it is unauthorized.
+            return null;
+        }
+        // Without an earlier record, another program or release may have held the lease.
+        boolean proven =
+                view != null
+                        && hasWritten(seen)
+                        && (stored != null || leaderWroteElsewhere(view, mine));
+        return proven ? new TimelineOrigin(latest, false) : null;
+    }
+
+    /// Whether the last leader was promoted again, as by an operator during an outage of the DCS.
+    /// Only that member has written the timeline that it left, and no election has been won since,
+    /// so nobody else can have acknowledged a commit.
+    private static boolean continuesOwnTimeline(Observation seen, ClusterView view) {
+        ClusterStatus last = view.status();
+        MemberName me = seen.me().name();
+        Lineage mine = seen.data().lineage();
+        return me.equals(last.author())
+                && (view.isLeaderless() || view.leader().isHeldBy(me))
+                && last.reservation() == null
+                && last.lineage().isKnown()
+                && view.timeline() <= last.lineage().timeline()
+                && mine.timeline() > last.lineage().timeline()
+                && !leaderWroteElsewhere(view, mine);
+    }
+
+    /// Such data has the leader's WAL and stored origin, but still its own control file.
+    private static boolean isHalfRewound(Observation seen) {
+        return seen.postgres().running() == null
+                && (seen.runs(PostgresTask.Rewind.class)
+                        || seen.data().interrupted() == DataFacts.Interrupted.REWIND);
+    }
+
+    /// Whether a leader has used the local timeline. A standby cluster uses any that its source
+    /// has.
+    private static boolean isInUse(Observation seen) {
+        boolean leads =
+                seen.postgres() instanceof LocalPostgres.Primary
+                        && seen.lease() != null
+                        && !seen.memory().lease().isDoubted();
+        return leads
+                || seen.settings().isStandbyCluster()
+                || seen.viewOrEmpty()
+                        .status()
+                        .lineage()
+                        .promotions()
+                        .contains(seen.data().lineage().promotions().getLast());
+    }
+
+    /// Whether the DCS accounts for the number of the local timeline.
+    private static boolean isExpected(Observation seen, ClusterView view) {
+        Lineage mine = seen.data().lineage();
+        SystemId cluster = view.systemId();
+        boolean anotherLeads = !view.isLeaderless() && !view.leader().isHeldBy(seen.me().name());
+        if (cluster == null
+                || !cluster.equals(seen.postgres().systemId())
+                || (!anotherLeads && view.status().optime().isZero())) {
+            // The DCS says nothing about this data, and a cluster begins with a primary's data.
+            return hasWritten(seen);
+        }
+        ClusterStatus.Reservation last = view.status().reservation();
+        if (last != null && hasWritten(seen) && mine.timeline() >= last.timeline().value()) {
+            // PostgreSQL passes over the reserved number if the archive has it.
+            return last.member().equals(seen.me().name());
+        }
+        MemberStatus leader = anotherLeads ? view.leaderMember() : null;
+        int published =
+                Math.max(view.timeline(), leader == null ? 0 : Timelines.number(leader.timeline()));
+        return !view.status().lineage().conflictsWith(mine)
+                && (mine.timeline() <= Math.max(1, published)
+                        || Timelines.isAnnounced(view, mine.timeline()));
+    }
+
+    /// Whether this server wrote the local timeline, and has not been a standby since.
+    private static boolean hasWritten(Observation seen) {
+        return seen.postgres() instanceof LocalPostgres.Primary || seen.hasPrimaryData();
+    }
+
+    /// Whether the last leader has published WAL that is not part of this history.
+    static boolean leaderWroteElsewhere(ClusterView view, Lineage mine) {
+        return mine.excludes(view.status().lineage(), view.status().optime());
+    }
+}

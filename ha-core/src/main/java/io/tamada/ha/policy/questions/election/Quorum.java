@@ -1,0 +1,84 @@
+package io.tamada.ha.policy.questions.election;
+
+import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.health.internal.Eligibility;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SyncState;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Counts the votes of a [Ballot] in quorum mode. A vote says that the voter has no acknowledged
+/// commit that the candidate lacks. Every commit is on one of any `quorum + 1` members of `/sync`,
+/// so a candidate needs that many votes, including its own.
+///
+/// @param lastLeader the last holder of the leader key; null if unknown
+record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastLeader) {
+
+    private SyncState sync() {
+        return rules.view().sync().value();
+    }
+
+    /// Whether the candidate is known to have every acknowledged commit.
+    boolean confirms(Contender candidate) {
+        return !rules.needsQuorum() || votes(candidate) > sync().quorum() || ledLast(candidate);
+    }
+
+    /// Returns the reason for a candidate that is not confirmed.
+    String shortfall(Contender candidate) {
+        int own = sync().includes(candidate.name()) ? 1 : 0;
+        return "only %d of %d required voters confirm"
+                .formatted(votes(candidate) - own, sync().quorum() + 1 - own);
+    }
+
+    /// Counts the members that can vote, whatever their positions are.
+    long voters() {
+        return all.stream().filter(c -> sync().includes(c.name()) && vouches(c)).count();
+    }
+
+    private long votes(Contender candidate) {
+        return all.stream()
+                .filter(voter -> sync().includes(voter.name()))
+                .filter(voter ->
+                        voter.name().equals(candidate.name())
+                                || (vouches(voter)
+                                        && !voter.answer().replaying()
+                                        && !hasMore(voter, candidate)))
+                .count();
+    }
+
+    /// The last leader has all of its own commits, and needs no votes while nobody has more. If
+    /// another member held the key before it could rewrite `/sync`, that one may have committed.
+    boolean ledLast(Contender candidate) {
+        return sync().isLeader(candidate.name())
+                && (lastLeader == null || lastLeader.equals(candidate.name()))
+                && all.stream()
+                        .filter(other -> !other.has(Reason.OTHER_PROMOTION))
+                        .noneMatch(other ->
+                                other.wal().isLaterThan(candidate.wal())
+                                        || (vouches(other) && hasMore(other, candidate)));
+    }
+
+    private static boolean vouches(Contender voter) {
+        return Eligibility.vouches(voter.answer())
+                && !voter.position().isZero()
+                && !voter.has(Reason.OTHER_PROMOTION);
+    }
+
+    /// Whether the member may have acknowledged commits that the candidate lacks.
+    private boolean hasMore(Contender member, Contender candidate) {
+        return switch (member.wal().relationTo(candidate.wal())) {
+            case CONTAINED -> false;
+            case EXTENDS -> true;
+            // The election that began the candidate's timeline found every commit acknowledged
+            // until then, and a member on an earlier branch has confirmed none since. A candidate
+            // outside `/sync` needs direct proof.
+            case FORKED, SAME_NUMBER_OTHER_PROMOTION ->
+                    !(candidate.wal().isLaterThan(member.wal())
+                            && sync().includes(candidate.name())
+                            && Timelines.isAnnounced(rules.view(), candidate.wal().timeline()));
+            case UNKNOWN ->
+                    member.wal().isLaterThan(candidate.wal())
+                            || member.position().isAfter(candidate.position());
+        };
+    }
+}

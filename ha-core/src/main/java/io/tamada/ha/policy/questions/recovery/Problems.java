@@ -1,0 +1,305 @@
+package io.tamada.ha.policy.questions.recovery;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.HostFault;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.internal.Values;
+import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.questions.SiteHandover;
+import io.tamada.ha.policy.questions.election.Origins;
+import io.tamada.ha.policy.questions.election.Timelines;
+import io.tamada.ha.policy.questions.slots.ForeignSlots;
+import io.tamada.ha.policy.questions.slots.LostSlots;
+import io.tamada.ha.policy.questions.slots.MemberWal;
+import io.tamada.ha.policy.questions.sync.ApplicationNameConflicts;
+import io.tamada.ha.policy.state.RewindState;
+import io.tamada.ha.policy.state.StartAttempts;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the problems of the local data and server.
+public final class Problems {
+
+    private static final String UNAUTHORIZED = "this server was promoted without the leader lease";
+
+    private static final AlarmCode HOST_FAULT = AlarmCode.critical("host_fault");
+
+    /// A program is often slow for a moment, as after a crash.
+    private static final Duration LASTING = Duration.ofSeconds(10);
+
+    /// If WAL is missing again this soon, another reinitialization would not help.
+    private static final Duration CLONE_AGAIN = Duration.ofHours(1);
+
+    private Problems() {}
+
+    /// Returns the problem of a failed reinitialization that left the old data in place.
+    public static Problem ofFailedCopy(Observation seen, String problem) {
+        return AlarmCode.REINIT_FAILED.problem(
+                "the data could not be copied anew (" + problem + ")",
+                "fix the cause, then run: " + Replacement.command(seen));
+    }
+
+    /// Returns the problem of a failed copy into an empty data directory.
+    public static Problem ofMissingCopy(String problem) {
+        return AlarmCode.CLONE_FAILED.problem(
+                "there is no data, because creating the replica failed (" + problem + ")",
+                "fix the cause, and the agent will retry automatically");
+    }
+
+    /// Returns the problems that the agent will not resolve by itself, causes first.
+    ///
+    /// @param memory the state left by the last HA cycle
+    public static List<Problem> of(Observation seen, Memory memory) {
+        boolean halfRewound =
+                seen.data().interrupted() == DataFacts.Interrupted.REWIND
+                        && !(seen.task() instanceof TaskView.Running);
+        Problem diverged = seen.lease() == null ? of(seen, memory.rewind()) : null;
+        return Stream.of(
+                        ofStorage(seen),
+                        halfRewound ? ofInterruptedRewind(seen) : diverged,
+                        ofServer(seen),
+                        SiteHandover.problem(seen),
+                        StartAttempts.problem(seen, memory.start().attempts()),
+                        LostSlots.problem(seen),
+                        MemberWal.problem(seen),
+                        ForeignSlots.problem(seen),
+                        ApplicationNameConflicts.problem(seen, memory.replication().senders()),
+                        ofMissingWal(seen, memory.standby().clonedForWalNanos()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static Problem ofInterruptedRewind(Observation seen) {
+        return AlarmCode.REWIND_INTERRUPTED.problem(
+                "pg_rewind was interrupted and left the data inconsistent",
+                mayCloneAfterFailure(seen)
+                        ? "make sure that a leader is running, and the agent will replace the data automatically"
+                        : Replacement.ofDamaged(seen));
+    }
+
+    /// Returns why PostgreSQL cannot run; null if it is running or no start has failed.
+    private static @Nullable Problem ofServer(Observation seen) {
+        if (seen.postgres() instanceof LocalPostgres.NoData(String problem) && problem != null) {
+            return AlarmCode.DATA_DIRECTORY_UNUSABLE.problem(
+                    problem,
+                    "check postgresql.data_dir and its volume; if they are right, "
+                            + Replacement.ofDamaged(seen));
+        }
+        Problem host = ofHost(seen);
+        if (host != null) {
+            return host;
+        }
+
+        return seen.postgres() instanceof LocalPostgres.Stopped stopped
+                        && stopped.lastFailure() != null
+                ? AlarmCode.START_FAILED.problem(
+                        "PostgreSQL does not start: " + stopped.lastFailure(),
+                        "check the PostgreSQL log and fix the cause, and the agent will retry automatically")
+                : ofControlFile(seen);
+    }
+
+    /// A task or an upgrade may be replacing the file.
+    private static @Nullable Problem ofControlFile(Observation seen) {
+        boolean damaged =
+                seen.postgres() instanceof LocalPostgres.Stopped stopped
+                        && stopped.control() == null
+                        && seen.hostFault() == null
+                        && !(seen.task() instanceof TaskView.Running)
+                        && !seen.upgrade().suspendsFailover()
+                        && seen.upgrade().step() == null;
+        return damaged
+                ? AlarmCode.DATA_DIRECTORY_UNUSABLE.problem(
+                        "the control file is damaged",
+                        "check the storage; " + Replacement.ofDamaged(seen))
+                : null;
+    }
+
+    /// Returns the problem of missing WAL; null if none is missing.
+    ///
+    /// @param clonedNanos when the member was last reinitialized for this reason; null for never
+    public static @Nullable Problem ofMissingWal(Observation seen, @Nullable Long clonedNanos) {
+        MissingWal missing = seen.missingWal();
+        if (missing == null) {
+            return null;
+        }
+        String remedy =
+                seen.lease() != null
+                        ? "reinitialize another member of this standby cluster and switch over to it"
+                        : mayCloneForWal(seen, clonedNanos)
+                                ? "wait for the agent to reinitialize this member automatically, or run: "
+                                        + Replacement.command(seen)
+                                : "reinitialize this member with: " + Replacement.command(seen);
+        // Another restore of the same backup would lack the same WAL.
+        String archive =
+                missing.archive()
+                        ? "check that restore_command can fetch this WAL"
+                        : "if a WAL archive has it, as after a restore from a backup, set postgresql.recovery_conf.restore_command";
+        return AlarmCode.WAL_MISSING.problem(missing.problem(), archive + "; otherwise " + remedy);
+    }
+
+    /// Detects data that has diverged from the last leader although the timeline numbers do not
+    /// show it. Promoting this member would lose commits that the leader acknowledged, so only an
+    /// operator may do so.
+    ///
+    /// @param memory the state left by the last HA cycle
+    /// @return null if no such divergence is known
+    public static @Nullable String ofOtherBranch(Observation seen, Memory memory) {
+        return ofOtherBranch(seen, memory.rewind(), memory.cluster().lastHealthy());
+    }
+
+    public static @Nullable String ofOtherBranch(
+            Observation seen, RewindState state, @Nullable ClusterView last) {
+        if (Origins.isUnauthorized(seen)) {
+            return UNAUTHORIZED;
+        }
+        boolean diverged =
+                state instanceof RewindState.Needed || state instanceof RewindState.Failed;
+        LocalPostgres.Server server = seen.postgres().running();
+        if (!diverged || last == null || server == null || seen.settings().isStandbyCluster()) {
+            return null;
+        }
+        MemberStatus me = last.member(seen.me().name());
+        MemberStatus leader = last.leaderMember();
+        // A member that has streamed from the leader since then has its data, whatever was found
+        // earlier. A member that cannot be rewound was never pointed at the leader, and may be
+        // streaming from another diverged member.
+        boolean followed =
+                me != null && "streaming".equals(me.replicationState()) && !state.isForGood();
+        if (followed || leader == null || seen.me().name().equals(leader.name())) {
+            return null;
+        }
+        Timeline ours = server.timeline();
+        Timeline theirs = leader.timeline();
+        return ours == null || theirs == null || ours.isBefore(theirs)
+                ? null
+                : "the local data has diverged from " + leader.name() + ", the last leader";
+    }
+
+    /// Returns the storage problem; null if the storage is usable.
+    public static @Nullable Problem ofStorage(Observation seen) {
+        StorageFault fault = StorageFaults.certain(seen);
+        return fault != null
+                ? AlarmCode.STORAGE_FAULT.problem(
+                        fault.problem(), "repair the storage, and the member rejoins")
+                : null;
+    }
+
+    public static @Nullable Problem of(Observation seen, RewindState state) {
+        if (Origins.isUnauthorized(seen)) {
+            return ofUnauthorizedPromotion(seen);
+        }
+        return switch (state) {
+            case RewindState.Needed _ when isOnLaterTimeline(seen) ->
+                    AlarmCode.DATA_ON_LATER_TIMELINE.problem(
+                            "the data is on a later timeline than the leader and was kept",
+                            "if the DCS was restored from a backup, this member has the latest commits; in any case "
+                                    + Replacement.ofDiverged(seen));
+            case RewindState.Needed(String reason, boolean rewindable)
+                    when !rewindable && !mayCloneUnrewindable(seen) ->
+                    diverged(seen, " (" + reason + "), and pg_rewind cannot detect the divergence");
+            case RewindState.Needed(String reason, boolean rewindable)
+                    when rewindable && !canRewind(seen) && !mayCloneDiverged(seen) ->
+                    diverged(
+                            seen,
+                            " (" + reason + "), and cannot be rewound: " + obstacle(seen.me()));
+            case RewindState.Failed(String problem) when !mayCloneAfterFailure(seen) ->
+                    diverged(seen, ", and pg_rewind failed (" + problem + ")");
+            default -> null;
+        };
+    }
+
+    private static Problem ofUnauthorizedPromotion(Observation seen) {
+        ClusterView view = seen.view();
+        return view != null && view.isLeaderless()
+                ? AlarmCode.DATA_DIVERGED.problem(
+                        "the data has diverged: " + UNAUTHORIZED,
+                        "start another member, or discard the commits that only the others have with: tamadactl failover CLUSTER --candidate "
+                                + Values.shellWord(seen.me().name().value()))
+                : diverged(seen, ": " + UNAUTHORIZED);
+    }
+
+    private static Problem diverged(Observation seen, String detail) {
+        return AlarmCode.DATA_DIVERGED.problem(
+                "the data has diverged from the leader's" + detail, Replacement.ofDiverged(seen));
+    }
+
+    /// A failover never returns to an earlier timeline, so the leader may be the member that is
+    /// wrong.
+    public static boolean isOnLaterTimeline(Observation seen) {
+        MemberStatus leader = seen.viewOrEmpty().leaderMember();
+        return leader != null
+                && leader.isPrimary()
+                && Timelines.isLater(seen.postgres().timeline(), leader.timeline());
+    }
+
+    private static String obstacle(MemberSettings me) {
+        return me.useRewind()
+                ? "neither wal_log_hints nor data checksums are enabled"
+                : "postgresql.use_pg_rewind is off";
+    }
+
+    public static boolean canRewind(Observation seen) {
+        return seen.me().useRewind() && isRewindable(seen.postgres());
+    }
+
+    private static boolean isRewindable(LocalPostgres postgres) {
+        LocalPostgres.Server server = postgres.running();
+        if (server != null) {
+            return server.rewindable();
+        }
+        ControlData control = postgres.control();
+        return control != null && control.rewindable();
+    }
+
+    // ---- options that allow replacing the data automatically
+
+    public static boolean mayCloneDiverged(Observation seen) {
+        return seen.me().removeDataOnDivergedTimelines() && !seen.settings().isStandbyCluster();
+    }
+
+    public static boolean mayCloneUnrewindable(Observation seen) {
+        return mayCloneAfterFailure(seen)
+                && !seen.settings().isStandbyCluster()
+                && !Timelines.conflictsWithLeader(seen);
+    }
+
+    public static boolean mayCloneAfterFailure(Observation seen) {
+        return seen.me().removeDataOnRewindFailure() || seen.me().removeDataOnDivergedTimelines();
+    }
+
+    /// Returns the alarm; null unless the fault lasts or has made a start fail.
+    private static @Nullable Problem ofHost(Observation seen) {
+        HostFault fault = seen.hostFault();
+        boolean startFailed =
+                seen.postgres() instanceof LocalPostgres.Stopped stopped
+                        && stopped.lastFailure() != null;
+        return fault != null && (startFailed || fault.elapsed().compareTo(LASTING) >= 0)
+                ? HOST_FAULT.problem(
+                        fault.problem(),
+                        "check the host's load, free space and limits, and restart the agent if Java was updated; the data is not known to be damaged")
+                : null;
+    }
+
+    /// Whether the configuration allows replacing the data, and it was not replaced recently.
+    ///
+    /// @param clonedNanos when it was last replaced
+    public static boolean mayCloneForWal(Observation seen, @Nullable Long clonedNanos) {
+        return seen.me().removeDataOnMissingWal()
+                && seen.lease() == null
+                && (clonedNanos == null || seen.now() - clonedNanos >= CLONE_AGAIN.toNanos());
+    }
+}

@@ -1,0 +1,89 @@
+package io.tamada.ha.policy.questions.slots;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.internal.SlotNames;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.port.SlotRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Handles the slots that belong to other programs. Such a slot is inactive whenever its consumer
+/// restarts. If it were dropped then, the consumer could create it again and skip changes.
+public final class ForeignSlots {
+
+    private static final int DECODES_ON_STANDBY = 160_000;
+
+    private ForeignSlots() {}
+
+    /// Returns the foreign slots that must stay. Those of a former primary stay until it follows
+    /// another one, because it may be promoted again first. After that they would retain WAL
+    /// forever, and the new primary removes the catalog rows that they need.
+    static List<String> kept(Observation seen, ClusterView view) {
+        Map<String, SlotFacts> slots = of(seen, view);
+        SlotRecord record = seen.facts().slotRecord();
+        if (record != null
+                && seen.postgres() instanceof LocalPostgres.Standby standby
+                && isReplaced(seen, view, standby)) {
+            boolean decodes = standby.server().version() >= DECODES_ON_STANDBY;
+            slots.keySet().removeAll(record.ofPrimary());
+            slots.values().removeIf(slot -> slot.isLeftover(true) || (slot.logical() && !decodes));
+        }
+        return List.copyOf(slots.keySet());
+    }
+
+    private static boolean isReplaced(
+            Observation seen, ClusterView view, LocalPostgres.Standby standby) {
+        if (seen.settings().isStandbyCluster()) {
+            return standby.isStreaming();
+        }
+        MemberStatus leader = view.leaderMember();
+        return leader != null && !leader.name().equals(seen.me().name()) && leader.isPrimary();
+    }
+
+    private static Map<String, SlotFacts> of(Observation seen, ClusterView view) {
+        LocalPostgres.Server server = seen.postgres().running();
+        Map<String, SlotFacts> slots = new TreeMap<>(server == null ? Map.of() : server.slots());
+        SlotRecord record = seen.facts().slotRecord();
+        slots.keySet()
+                .removeIf(name ->
+                        record == null
+                                ? !SlotNames.isTransient(name)
+                                : record.managed().contains(name));
+        slots.keySet().removeAll(view.status().retainSlots());
+        view.members().keySet().forEach(member -> slots.remove(SlotNames.of(member)));
+        if (seen.settings().useSlots()) {
+            slots.keySet().removeAll(seen.settings().permanentSlots().keySet());
+        }
+        return slots;
+    }
+
+    /// Returns the leader's alarm for the slots that a failover would lose; null if there are none.
+    public static @Nullable Problem problem(Observation seen) {
+        ClusterView view = seen.view();
+        if (view == null || seen.lease() == null || view.members().size() < 2) {
+            return null;
+        }
+
+        List<String> names =
+                of(seen, view).entrySet().stream()
+                        .filter(slot -> !slot.getValue().failover() && !slot.getValue().lost())
+                        .filter(slot -> !SlotNames.isTransient(slot.getKey()))
+                        .filter(slot ->
+                                seen.settings().ignoreSlots().stream()
+                                        .noneMatch(m -> m.matches(slot.getKey(), slot.getValue())))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        return names.isEmpty()
+                ? null
+                : AlarmCode.SLOT_NOT_PERMANENT.problem(
+                        "a failover or switchover would lose the replication slots " + names,
+                        "declare them under slots with tamadactl edit-config, or under ignore_slots to accept that; drop those without a consumer");
+    }
+}

@@ -1,0 +1,50 @@
+package io.tamada.ha.policy.questions.standby;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Observation;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A confirmation belongs to the data that gave it, but `/sync` has only names. Strict mode keeps
+/// its last standby there even while that standby is restored from a backup. Such a copy is not
+/// promoted and has no vote until it has all WAL that the leader had when the copy connected.
+public final class CopiedData {
+
+    private CopiedData() {}
+
+    /// Whether `/sync` may count on this member for commits that its data lacks. A member outside
+    /// `/sync` is added only after it has caught up.
+    public static boolean isBehind(Observation seen) {
+        if (!seen.facts().copied()
+                || seen.postgres() instanceof LocalPostgres.Primary
+                || seen.settings().isStandbyCluster()) {
+            return false;
+        }
+        ClusterView view = seen.view();
+        if (view != null && !view.sync().value().includes(seen.me().name())) {
+            return false;
+        }
+        Lsn target = target(seen);
+        return target == null
+                || !(seen.postgres() instanceof LocalPostgres.Standby own)
+                || own.position().isBefore(target);
+    }
+
+    /// Returns the first end of WAL that the leader has reported on this stream. A later one might
+    /// never be reached on a busy database.
+    ///
+    /// @return null unless a copy streams from the leader
+    public static @Nullable Lsn target(Observation seen) {
+        return seen.facts().copied()
+                        && seen.postgres() instanceof LocalPostgres.Standby own
+                        && own.isStreaming()
+                        && own.sourceEnd() != null
+                        && own.upstream() instanceof Upstream.Member source
+                        && seen.viewOrEmpty().leader().isHeldBy(source.name())
+                ? Objects.requireNonNullElse(seen.memory().standby().catchUpTo(), own.sourceEnd())
+                : null;
+    }
+}

@@ -1,0 +1,66 @@
+package io.tamada.ha.policy.questions.standby;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.election.Timelines;
+
+/// Decides whether a standby may connect to the leader.
+///
+/// PostgreSQL does not keep a diverged standby out. It sends the rest of the old timeline, and
+/// takes the position in the standby's reply as a confirmation of its own commits up to there. A
+/// standby therefore connects only when the leader is known to have all of its WAL.
+///
+/// A standby cluster is exempt: it has no commits, and its source may never respond to a
+/// comparison.
+public final class SharedHistory {
+    private SharedHistory() {}
+
+    /// Whether the leader's member key shows that it has all local WAL. If it does not, only a
+    /// comparison with this leader can.
+    public static boolean isEvident(Knowledge k, ClusterView view) {
+        MemberStatus leader = view.leaderMember();
+        Timeline mine = k.seen().postgres().timeline();
+        if (k.standbyCluster()) {
+            return true;
+        }
+        if (leader == null
+                || mine == null
+                || !mine.equals(leader.timeline())
+                || Timelines.conflictsWithLeader(k.seen())) {
+            return false;
+        }
+        // The timeline of a leader that is still a standby will end at its position.
+        Lsn end = leader.position();
+        return leader.isPrimary()
+                || (end != null
+                        && k.seen().postgres() instanceof LocalPostgres.Standby standby
+                        && !standby.isReplayingOwn()
+                        && !standby.position().isAfter(end));
+    }
+
+    /// Whether the local data has diverged, or will when the standby has replayed what it has.
+    public static boolean isRefuted(Knowledge k, ClusterView view) {
+        return !k.standbyCluster()
+                && (k.memory().rewind().divergence() != null
+                        || (k.memory().rewind().isPending()
+                                && k.seen().recoveryConflict()
+                                && k.seen().postgres() instanceof LocalPostgres.Standby standby
+                                && Timelines.relationToLeader(
+                                                view, k.seen().data().lineage(), standby.position())
+                                        .isDiverged()));
+    }
+
+    /// Whether a comparison or a repair must precede a stream from this upstream.
+    public static boolean isInDoubt(Knowledge k, Upstream wanted) {
+        return wanted instanceof Upstream.Member
+                && !k.standbyCluster()
+                && k.memory().rewind().isOpen()
+                && k.notYet(Rule.FOLLOW);
+    }
+}

@@ -1,0 +1,44 @@
+package io.tamada.ha.policy.questions.standby;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.questions.Waits;
+import org.jspecify.annotations.Nullable;
+
+/// Raises the alarm for a standby that receives no WAL, for any reason.
+public final class StarvedStandby {
+
+    private StarvedStandby() {}
+
+    /// Returns the alarm for a standby without WAL; null while WAL arrives or has stopped only
+    /// briefly.
+    public static @Nullable Problem problem(Observation seen, Memory memory) {
+        Long since = memory.standby().stream().starvedSinceNanos();
+        if (since == null
+                || seen.now() - since < Waits.alarmAfter(seen).toNanos()
+                || !(seen.postgres() instanceof LocalPostgres.Standby standby)) {
+            return null;
+        }
+        String source =
+                switch (standby.upstream()) {
+                    case Upstream.Member(MemberName name, _) -> name.value();
+                    case Upstream.Remote(StandbyCluster remote) ->
+                            remote.host() == null ? "the source cluster" : remote.host();
+                    case null, default -> "the leader";
+                };
+        String error = seen.health().replicationError();
+        String cause =
+                error != null
+                        ? " (" + error + ")"
+                        : standby.isStreaming() ? " (the connection is open but idle)" : "";
+        return AlarmCode.STANDBY_WITHOUT_WAL.problem(
+                "the standby receives no WAL from " + source + cause,
+                "check the PostgreSQL log on this member, and pg_hba.conf, the replication role and the slot on the upstream");
+    }
+}

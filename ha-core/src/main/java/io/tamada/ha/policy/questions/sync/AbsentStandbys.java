@@ -1,0 +1,176 @@
+package io.tamada.ha.policy.questions.sync;
+
+import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.election.Obstacles;
+import io.tamada.ha.policy.questions.standby.Upstreams;
+import io.tamada.ha.policy.state.Streams;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Tells a standby that is lost from one that is only late.
+///
+/// A primary that stops waiting for a standby acknowledges commits alone, and no member can replace
+/// it. A missing stream does not justify that, because every promotion and restart ends all
+/// streams. Neither does a missing member key, because an outage of the DCS ends all keys.
+public final class AbsentStandbys {
+
+    /// How long commits wait for a standby that is alive but does not stream.
+    private static final Duration RECONNECTION = Duration.ofSeconds(15);
+
+    /// The alarms of a running standby that will not stream until it is repaired.
+    private static final Set<AlarmCode> CANNOT_STREAM =
+            Set.of(
+                    AlarmCode.STORAGE_FAULT,
+                    AlarmCode.DATA_DIVERGED,
+                    AlarmCode.DATA_ON_LATER_TIMELINE);
+
+    private AbsentStandbys() {}
+
+    /// Whether a synchronous standby still acknowledges commits, whatever its member key says.
+    public static boolean stillAcknowledges(Knowledge k, ClusterView view, MemberName name) {
+        return view.sync().value().lists(name)
+                && k.memory().replication().streams().acknowledges(name.value());
+    }
+
+    /// Returns the expected members without which commits would wait for fewer standbys than they
+    /// do now, or for fewer that may be promoted.
+    ///
+    /// @param needed how many standbys commits wait for
+    public static Set<MemberName> worthWaitingFor(
+            Knowledge k, ClusterView view, Set<MemberName> active, int needed) {
+        if (successors(view, active) >= needed) {
+            return Set.of();
+        }
+        Set<MemberName> expected = expected(k, view, active);
+        expected.removeIf(name -> active.size() >= needed && !mayLead(view, name));
+        return expected;
+    }
+
+    /// Returns the running members that should become synchronous as soon as they have caught up,
+    /// because too few of the active ones may be promoted. No key of the DCS announces that moment.
+    public static Set<MemberName> returning(
+            Knowledge k, ClusterView view, Set<MemberName> active, int wanted) {
+        Set<MemberName> returning = new TreeSet<>();
+        if (successors(view, active) < wanted) {
+            view.members()
+                    .forEach((name, member) -> {
+                        if (!name.equals(k.me())
+                                && !active.contains(name)
+                                && member.isRunning()
+                                && mayLead(view, name)
+                                && couldAcknowledge(k, view, member)) {
+                            returning.add(name);
+                        }
+                    });
+        }
+        return returning;
+    }
+
+    private static long successors(ClusterView view, Set<MemberName> active) {
+        return active.stream().filter(name -> mayLead(view, name)).count();
+    }
+
+    private static boolean mayLead(ClusterView view, MemberName name) {
+        MemberStatus member = view.member(name);
+        return member == null || Obstacles.mayLead(member);
+    }
+
+    /// Returns the members that are about to stream from this one, and could then be synchronous.
+    ///
+    /// @param active those that are already
+    public static Set<MemberName> expected(Knowledge k, ClusterView view, Set<MemberName> active) {
+        Set<MemberName> expected = new TreeSet<>(view.members().keySet());
+        expected.addAll(Candidates.othersInSyncKey(k.me(), view.sync().value()));
+        view.failsafe().value().members().keySet().stream()
+                .filter(name -> k.memory().replication().streams().acknowledges(name.value()))
+                .forEach(expected::add);
+        expected.removeIf(
+                name -> name.equals(k.me()) || active.contains(name) || !isExpected(k, view, name));
+        return expected;
+    }
+
+    private static boolean isExpected(Knowledge k, ClusterView view, MemberName name) {
+        Streams streams = k.memory().replication().streams();
+        MemberStatus member = view.member(name);
+        if (member == null && streams.acknowledges(name.value())) {
+            return k.memory().agent().keysMayReturn(k.seen());
+        }
+        Streams.Stream stream = streams.of(name.value());
+        Long ended = stream == null ? null : stream.endedNanos();
+        boolean late =
+                ended != null
+                        ? k.hasElapsed(ended, RECONNECTION)
+                        : streams.serverStart() != null
+                                && k.hasElapsed(streams.sinceNanos(), RECONNECTION);
+        if (late || (stream != null && ended == null && !streams.acknowledges(name.value()))) {
+            return false;
+        }
+        if (member == null) {
+            return k.answerOf(name) instanceof PeerAnswer.Answered a
+                    ? canStoreWal(a)
+                    : k.memory().agent().keysMayReturn(k.seen())
+                            && !k.memory().cluster().wasLost(k.seen(), name);
+        }
+        return couldAcknowledge(k, view, member)
+                && (ended == null ? isAboutToRun(k, member) : hasOutlivedStream(k, member));
+    }
+
+    /// Whether the member reports no full or faulty storage.
+    public static boolean canStoreWal(PeerAnswer.Answered answer) {
+        return !answer.obstacles().contains(PromotionObstacle.STORAGE);
+    }
+
+    /// The key of a lost host still says that it streams.
+    private static boolean hasOutlivedStream(Knowledge k, MemberStatus member) {
+        return member.isRunning()
+                && (isConnected(k, member.name())
+                        || (member.software() != null
+                                && !"streaming".equals(member.replicationState())));
+    }
+
+    /// A former leader may not have reported its demotion yet. Where member keys do not expire,
+    /// that of a lost leader looks the same, unless it has just handed over.
+    private static boolean isAboutToRun(Knowledge k, MemberStatus member) {
+        if (!member.isRunning()) {
+            // A stopped member publishes a timeline only if nothing keeps it from starting.
+            return member.dataTimeline() != null || member.timeline() != null;
+        }
+        return !member.isPrimary()
+                || k.seen().capabilities().expiry() == DcsCapabilities.Expiry.STORE
+                || k.memory().election().wonRequest() != null;
+    }
+
+    /// Whether the member's tags and site let the leader make it a synchronous standby.
+    public static boolean mayBeSynchronous(Knowledge k, ClusterView view, MemberStatus member) {
+        MemberName relay = Upstreams.preferred(view, member.name(), member.tags());
+        return !member.tags().noSync()
+                && !member.tags().noStream()
+                && (relay == null || view.leader().isHeldBy(relay) || view.member(relay) == null)
+                && SiteOrder.of(k).allows(member.site());
+    }
+
+    private static boolean couldAcknowledge(Knowledge k, ClusterView view, MemberStatus member) {
+        return mayBeSynchronous(k, view, member)
+                && !member.lacksWal()
+                && member.alarms().stream()
+                        .noneMatch(alarm -> CANNOT_STREAM.stream().anyMatch(alarm::is))
+                && !k.seen().data().lineage().excludes(member.lineage(), member.position());
+    }
+
+    private static boolean isConnected(Knowledge k, MemberName name) {
+        return k.seen().postgres() instanceof LocalPostgres.Primary p
+                && p.server().senders().stream()
+                        .anyMatch(
+                                sender -> sender.applicationName().equalsIgnoreCase(name.value()));
+    }
+}

@@ -1,0 +1,144 @@
+package io.tamada.ha.policy.questions.sync;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.internal.SlotNames;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.state.SenderMemory;
+import io.tamada.ha.policy.state.Streams;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Detects members whose `application_name` is used by another replication client.
+///
+/// PostgreSQL accepts a confirmation from any sender with a listed name. Such a member may lack
+/// acknowledged commits, so it cannot be a synchronous standby.
+public final class ApplicationNameConflicts {
+
+    /// How long a member has to publish that it is streaming, in addition to one cycle.
+    private static final Duration GRACE = Duration.ofSeconds(3);
+
+    private ApplicationNameConflicts() {}
+
+    /// Updates the evidence from this observation.
+    public static SenderMemory remembered(Observation seen, ClusterView view, SenderMemory before) {
+        if (before.equals(SenderMemory.NONE)
+                && !(seen.postgres() instanceof LocalPostgres.Primary
+                        && seen.settings().replication().isSynchronous())) {
+            return before;
+        }
+        Map<MemberName, Long> denied = new HashMap<>();
+        Map<MemberName, Long> duplicate = new HashMap<>();
+        for (MemberName name : names(view)) {
+            long senders = senders(seen, name);
+            Long last = senders > 1 ? Long.valueOf(seen.now()) : before.duplicateAt().get(name);
+            // Without slots, only the member key distinguishes the two, and it may be one ttl old.
+            boolean counts = senders > 1 || (senders > 0 && !seen.settings().useSlots());
+            if (last != null
+                    && counts
+                    && seen.now() - last < seen.settings().timings().ttl().toNanos()) {
+                duplicate.put(name, last);
+            }
+            if (senders > 0 && (deniesStreaming(view.member(name)) || isSlotIdle(seen, name))) {
+                denied.put(name, before.deniedSince().getOrDefault(name, seen.now()));
+            }
+        }
+        return new SenderMemory(denied, duplicate);
+    }
+
+    /// Returns the names that another client uses or may be using.
+    public static Set<MemberName> of(Observation seen, ClusterView view, SenderMemory memory) {
+        Set<MemberName> found = lasting(seen, memory);
+        names(view).stream()
+                .filter(name -> senders(seen, name) > 0 && isSlotIdle(seen, name))
+                .forEach(found::add);
+        return found;
+    }
+
+    /// One probe can see a new sender before its slot is active, which is no reason for an alarm.
+    private static Set<MemberName> lasting(Observation seen, SenderMemory memory) {
+        Set<MemberName> found = new TreeSet<>(memory.duplicateAt().keySet());
+        long grace = GRACE.plus(seen.settings().timings().loopWait()).toNanos();
+        Streams streams = seen.memory().replication().streams();
+        memory.deniedSince()
+                .forEach((name, since) -> {
+                    // A host that is lost before it reports its stream leaves a sender too, which
+                    // holds the slot and confirms nothing.
+                    boolean other = streams.acknowledges(name.value()) || isSlotIdle(seen, name);
+                    if (other && seen.now() - since >= grace) {
+                        found.add(name);
+                    }
+                });
+        return found;
+    }
+
+    /// Returns the members that must not become or remain synchronous. Without slots, a new one
+    /// must first publish that it is streaming.
+    static Set<MemberName> excluded(Knowledge k, ClusterView view) {
+        Set<MemberName> excluded = of(k.seen(), view, k.memory().replication().senders());
+        if (!k.seen().settings().useSlots()) {
+            k.memory().replication().senders().deniedSince().keySet().stream()
+                    .filter(name -> !view.sync().value().lists(name))
+                    .forEach(excluded::add);
+        }
+        return excluded;
+    }
+
+    /// @return null if no name conflict is detected
+    public static @Nullable Problem problem(Observation seen, SenderMemory memory) {
+        Set<MemberName> names =
+                seen.store() instanceof StoreAnswer.Seen
+                                && seen.settings().replication().isSynchronous()
+                        ? lasting(seen, memory)
+                        : Set.of();
+        return names.isEmpty()
+                ? null
+                : AlarmCode.APPLICATION_NAME_IN_USE.problem(
+                        "another client replicates under the application_name of "
+                                + names
+                                + ", or that member does not report that it streams, so it cannot be a synchronous standby",
+                        "check that member's alarms; if it has none, find the client in pg_stat_replication and rename it");
+    }
+
+    private static Set<MemberName> names(ClusterView view) {
+        Set<MemberName> names = new TreeSet<>(view.members().keySet());
+        names.addAll(view.sync().value().standbys());
+        return names;
+    }
+
+    /// Includes senders in `catchup` state, which may confirm commits before the next probe.
+    private static long senders(Observation seen, MemberName name) {
+        if (!(seen.postgres() instanceof LocalPostgres.Primary p)
+                || name.equals(seen.me().name())) {
+            return 0;
+        }
+        return p.server().senders().stream()
+                .filter(s -> s.applicationName().equalsIgnoreCase(name.value()))
+                .filter(s -> s.isStreaming() || s.state().equals("catchup"))
+                .count();
+    }
+
+    private static boolean isSlotIdle(Observation seen, MemberName name) {
+        LocalPostgres.Server server = seen.postgres().running();
+        SlotFacts slot = server == null ? null : server.slots().get(SlotNames.of(name));
+        return seen.settings().useSlots() && slot != null && !slot.active();
+    }
+
+    /// Patroni before 3.0.3 publishes no replication state at all.
+    private static boolean deniesStreaming(@Nullable MemberStatus member) {
+        return member != null
+                && !"streaming".equals(member.replicationState())
+                && (member.software() != null || member.replicationState() != null);
+    }
+}

@@ -1,0 +1,52 @@
+package io.tamada.ha.policy.questions.sync;
+
+import io.tamada.ha.health.internal.Eligibility;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.ReplicationMode;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.policy.questions.Knowledge;
+import java.util.Objects;
+
+/// Determines whether commits wait for the local standby to open a stream.
+public final class AwaitedStandby {
+
+    private AwaitedStandby() {}
+
+    /// Whether this standby does not stream from the primary, which has too few others.
+    public static boolean isAwaited(Knowledge k) {
+        ClusterView view = k.seen().viewOrEmpty();
+        MemberStatus leader = view.leaderMember();
+        MemberStatus me = view.member(k.me());
+        ReplicationMode mode = k.seen().settings().replication();
+        if (!mode.isSynchronous()
+                || leader == null
+                || me == null
+                || !leader.isPrimary()
+                || leader.timeline() == null
+                || !(k.seen().postgres() instanceof LocalPostgres.Standby standby)
+                // The receiver of a lost host's stream stays until replay has caught up.
+                || (standby.isStreaming() && leader.timeline().equals(standby.timeline()))) {
+            return false;
+        }
+        long others =
+                view.members().values().stream()
+                        .filter(m ->
+                                !m.name().equals(k.me())
+                                        && Eligibility.receivesWal(m)
+                                        && Objects.equals(leader.timeline(), m.timeline())
+                                        && AbsentStandbys.mayBeSynchronous(k, view, m))
+                        .count();
+        return others < needed(mode, view.sync().value())
+                && AbsentStandbys.mayBeSynchronous(k, view, me);
+    }
+
+    /// Returns for how many standbys commits wait. A primary that has gone on with fewer than the
+    /// configured number shows that in `/sync`.
+    private static int needed(ReplicationMode mode, SyncState key) {
+        return Math.max(
+                mode.isStrict() ? 1 : 0,
+                Math.min(mode.wanted(), key.standbys().size() - key.quorum()));
+    }
+}

@@ -1,5 +1,0 @@
-/// A server that is down, hung or diverged, and faulty storage.
-@NullMarked
-package io.tamada.ha.policy.recovery;
-
-import org.jspecify.annotations.NullMarked;

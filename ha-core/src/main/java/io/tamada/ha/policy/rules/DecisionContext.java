@@ -1,0 +1,244 @@
+package io.tamada.ha.policy.rules;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.DcsKey;
+import io.tamada.ha.dcs.LeaseRequest;
+import io.tamada.ha.dcs.LeaseResult;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.CoordinationStep;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.LeaseMargins;
+import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Outcome;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.Step;
+import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.Pause;
+import io.tamada.ha.policy.questions.WriteAuthority;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The working state of one decision: the observation, the next memory, and the reasons for
+/// rejected alternatives.
+///
+/// It is mutable, but never escapes `HaPolicy.decide`, which remains a pure function.
+public final class DecisionContext implements Knowledge {
+
+    public final Observation seen;
+    public final Memory.Draft memory;
+    private final List<String> because = new ArrayList<>();
+    private final Set<String> warnings = new HashSet<>();
+    private final Map<String, String> facts = new HashMap<>();
+    private String says = "";
+
+    public DecisionContext(Observation seen) {
+        this.seen = seen;
+        this.memory = new Memory.Draft(seen.memory());
+    }
+
+    @Override
+    public Observation seen() {
+        return seen;
+    }
+
+    @Override
+    public Memory memory() {
+        return memory.build();
+    }
+
+    /// Whether the rule may fire, which only a [Pause] prevents.
+    public boolean permits(Rule rule) {
+        return Pause.permits(this, rule);
+    }
+
+    /// Whether a scheduled action that is this late was missed.
+    public boolean isTooLate(Duration late) {
+        return late.compareTo(loopWait().multipliedBy(3).dividedBy(2)) > 0;
+    }
+
+    /// Records why an alternative was rejected.
+    public void because(String sentence) {
+        because.add(sentence);
+    }
+
+    /// Records a code in the journal, for programs.
+    public void fact(String key, String value) {
+        facts.put(key, value);
+    }
+
+    /// The same for a rule that ends without a decision.
+    public @Nullable Decision pass(String reason) {
+        because(reason);
+        return null;
+    }
+
+    /// The same for a reason that is logged as a warning.
+    public void warn(String sentence) {
+        because(sentence);
+        warnings.add(sentence);
+    }
+
+    /// Rules that may have a decision.
+    @FunctionalInterface
+    public interface Consideration {
+        @Nullable Decision decide();
+    }
+
+    /// Evaluates the rules in order until one decides; null if none does.
+    public @Nullable Decision firstIfAny(Consideration... rules) {
+        for (Consideration rule : rules) {
+            Decision decision = rule.decide();
+            if (decision != null) {
+                return decision;
+            }
+        }
+        return null;
+    }
+
+    /// The same if the last of them always decides.
+    public Decision first(Consideration... rules) {
+        return Objects.requireNonNull(firstIfAny(rules), "no rule produced a decision");
+    }
+
+    public Decision hold(Rule rule, Object... details) {
+        return holdFor(loopWait(), rule, details);
+    }
+
+    public Decision holdFor(Duration atMost, Rule rule, Object... details) {
+        return said(new Decision.Hold(rule, atMost), details);
+    }
+
+    public Decision begin(Rule rule, PostgresTask task, Object... details) {
+        return said(new Decision.Begin(rule, task, null), details);
+    }
+
+    public Decision startStandby(Rule rule, Upstream from, boolean leads, Object... details) {
+        return begin(rule, new PostgresTask.StartStandby(from, leads, startTimeout()), details);
+    }
+
+    public Decision operate(Rule rule, PostgresOrder order, Object... details) {
+        return said(new Decision.Operate(rule, order), details);
+    }
+
+    public Decision write(Rule rule, DcsEntry entry, Precondition when, Object... details) {
+        return coordinate(rule, new CoordinationStep.Write(entry, when), details);
+    }
+
+    /// Writes a key whatever its revision is.
+    public Decision overwrite(Rule rule, DcsEntry entry, Object... details) {
+        return write(rule, entry, Precondition.whatever(), details);
+    }
+
+    /// Replaces the `/sync` key of this view.
+    public Decision writeSync(Rule rule, ClusterView view, SyncState state, Object... details) {
+        return write(
+                rule, new DcsEntry.Sync(state), Precondition.at(view.sync().revision()), details);
+    }
+
+    public Decision delete(Rule rule, DcsKey key, Precondition when, Object... details) {
+        return coordinate(rule, new CoordinationStep.Delete(key, when), details);
+    }
+
+    public Decision coordinate(Rule rule, CoordinationStep step, Object... details) {
+        return said(new Decision.Coordinate(rule, step), details);
+    }
+
+    /// Releases the lease, and with it the grace that would outlast its key.
+    public Decision release(Rule rule, @Nullable Lsn lastPosition, Object... details) {
+        memory.lease = memory.lease.releases();
+        return coordinate(rule, new CoordinationStep.Release(lastPosition), details);
+    }
+
+    public Decision acquire(Rule rule, LeaseRequest.Mode mode, Object... details) {
+        return coordinate(rule, new CoordinationStep.Acquire(mode), details);
+    }
+
+    public <D extends Decision> D said(D decision, Object... details) {
+        says = decision.rule().sentence(me(), details);
+        return decision;
+    }
+
+    public Step step(Decision decision) {
+        String text = says.isEmpty() ? decision.rule().sentence(me()) : says;
+        return new Step(decision, memory.build(), text, because, warnings, facts);
+    }
+
+    /// Whether the lease is held, and this rule has not tried to release it in this HA cycle.
+    public boolean mayRelease(Rule rule) {
+        return seen.lease() != null && notYet(rule);
+    }
+
+    /// Whether the rule fired in this HA cycle and the DCS granted the lease.
+    public boolean granted(Rule rule) {
+        return seen.evidence().outcomes().get(rule)
+                instanceof Outcome.OfLease(LeaseResult.Granted _);
+    }
+
+    /// Returns why the order of this rule failed in this HA cycle; null if it did not.
+    public @Nullable String failure(Rule rule) {
+        return outcome(rule) instanceof Outcome.OfOrder(OrderResult.Failed f) ? f.problem() : null;
+    }
+
+    /// Returns a request to the peers that have not been queried in this HA cycle; null if there
+    /// are none.
+    public @Nullable Decision askMissing(Rule rule, Collection<Peer> peers) {
+        Set<Peer> missing =
+                peers.stream().filter(p -> answerOf(p.name()) == null).collect(Collectors.toSet());
+        return missing.isEmpty() || seen.evidence().has(rule)
+                ? null
+                : said(new Decision.AskPeers(rule, missing), Decision.namesOf(missing));
+    }
+
+    public WriteAuthority authority() {
+        return WriteAuthority.of(seen.lease(), seen.leaseRefused(), memory.lease);
+    }
+
+    /// Returns how long this member may still accept writes; negative if it may not.
+    public Duration entitledFor() {
+        return authority().remainingAt(seen.now());
+    }
+
+    /// Returns the ttl for the [LeaseMargins] of this member's own lease.
+    public Duration effectiveTtl() {
+        return LeaseMargins.effectiveTtl(ttl(), seen.watchdogMargin());
+    }
+
+    /// Returns the shutdown checkpoint; null unless the server was, or is being, shut down cleanly.
+    public ControlData.@Nullable Shutdown shutdown() {
+        ControlData control = seen.postgres().control();
+        return control == null ? null : control.shutdown();
+    }
+
+    /// Returns the position that standbys should have after a clean shutdown.
+    public @Nullable Lsn published() {
+        ControlData.Shutdown shutdown = shutdown();
+        return shutdown == null ? null : shutdown.publish();
+    }
+
+    /// Returns how long a start or another long operation has made no progress. If progress is not
+    /// measured, this is the total elapsed time.
+    public Duration stalled(Duration elapsed) {
+        ServerHealth.Progress progress = seen.health().progress();
+        return progress == null ? elapsed : progress.stalled();
+    }
+}

@@ -1,0 +1,58 @@
+package io.tamada.ha.policy.rules.agent;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.rules.sync.SyncStandbyRelease;
+import io.tamada.ha.policy.state.RestartTurn;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Rules by which standbys claim and take a [RestartTurn].
+public final class RestartTurnRules {
+
+    private RestartTurnRules() {}
+
+    /// Takes the path of a requested restart, when it is this member's turn.
+    ///
+    /// @return null while the member waits for its turn
+    public static @Nullable Decision take(
+            DecisionContext d, ClusterView view, Supplier<Decision> restart) {
+        List<MemberStatus> others =
+                view.members().values().stream()
+                        .filter(m -> !m.name().equals(d.me()) && !view.leader().isHeldBy(m.name()))
+                        .toList();
+        List<MemberStatus> ahead = others.stream().filter(RestartTurnRules::restarts).toList();
+        boolean claims =
+                d.memory.requests.restartTurn() == null
+                        ? ahead.isEmpty()
+                        : ahead.stream().allMatch(m -> m.name().compareTo(d.me()) > 0);
+        d.memory.requests =
+                d.memory.requests.claims(claims ? new RestartTurn(d.seen.now(), false) : null);
+        if (!ahead.isEmpty()) {
+            // A later claim is about to be withdrawn. If this member returned to the synchronous
+            // set for that moment, the leader would list it just as it stops.
+            if (!claims || !ahead.stream().allMatch(MemberStatus::isRunning)) {
+                d.memory.requests = d.memory.requests.releasesSyncDuty(d.seen, false);
+            }
+            return d.pass(ahead.getFirst().name() + " restarts first");
+        }
+        MemberStatus published = view.member(d.me());
+        if (!others.isEmpty() && (published == null || !published.claimsRestart())) {
+            return d.pass("announcing a restart to the other standbys");
+        }
+        Decision duty = SyncStandbyRelease.request(d, view);
+        if (duty != null) {
+            return duty;
+        }
+        d.memory.requests = d.memory.requests.claims(new RestartTurn(d.seen.now(), true));
+        return restart.get();
+    }
+
+    private static boolean restarts(MemberStatus member) {
+        return member.claimsRestart() || member.state().equals(PostgresState.RESTARTING.text());
+    }
+}

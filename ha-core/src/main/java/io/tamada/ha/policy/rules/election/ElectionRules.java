@@ -1,0 +1,233 @@
+package io.tamada.ha.policy.rules.election;
+
+import io.tamada.ha.health.internal.Eligibility;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.FailsafeMode;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Versioned;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.election.FailoverRequests;
+import io.tamada.ha.policy.questions.election.FailsafeMembers;
+import io.tamada.ha.policy.questions.election.Origins;
+import io.tamada.ha.policy.questions.election.OutdatedDcs;
+import io.tamada.ha.policy.questions.election.Timelines;
+import io.tamada.ha.policy.questions.recovery.Connections;
+import io.tamada.ha.policy.questions.recovery.StorageFaults;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.rules.leader.SwitchoverRules;
+import io.tamada.ha.policy.rules.lease.Demotion;
+import io.tamada.ha.policy.rules.lease.VanishedLease;
+import io.tamada.ha.policy.rules.lease.Votes;
+import io.tamada.ha.policy.state.StandbyState;
+import java.time.Duration;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for a cluster without a leader: acquire the lease, or leave it to a better candidate.
+public record ElectionRules(DecisionContext d, ClusterView stored) {
+
+    /// The polling interval while another member is expected to take over.
+    private static final Duration SOON = Duration.ofMillis(500);
+
+    public Decision decide() {
+        d.memory.election =
+                d.memory.election.racesSince(d.seen.since(d.memory.election.sinceNanos(), true));
+        return switch (d.seen.postgres()) {
+            case LocalPostgres.Primary _ -> primary();
+            case LocalPostgres.Unresponsive u
+                    when u.wasPrimary()
+                            && u.control() != null
+                            && Connections.mayBeServing(d.seen) ->
+                    primary();
+            case LocalPostgres.Standby standby -> standby(standby);
+            case LocalPostgres.Starting _, LocalPostgres.Stopping _, LocalPostgres.Unresponsive _ ->
+                    notReady();
+            case LocalPostgres.NoData _, LocalPostgres.Stopped _ -> d.hold(Rule.NOT_READY_FOR_RACE);
+        };
+    }
+
+    /// Fences a server that cannot be queried and may accept writes, now or after startup, while
+    /// there is no leader.
+    private Decision notReady() {
+        return d.permits(Rule.FENCE_WITHOUT_LEASE) && d.seen.postgres().mayAcceptWrites()
+                ? Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE)
+                : d.holdFor(SOON, Rule.NOT_READY_FOR_RACE);
+    }
+
+    // ---- running primary
+
+    private Decision primary() {
+        int timeline = Timelines.number(d.seen.postgres().timeline());
+        if (d.permits(Rule.FENCE_OLD_TIMELINE) && timeline < stored.timeline()) {
+            return Demotion.fence(d, Rule.FENCE_OLD_TIMELINE, timeline, stored.timeline());
+        }
+        if (d.permits(Rule.FENCE_UNAUTHORIZED_PRIMARY) && Origins.isUnauthorized(d.seen)) {
+            return Demotion.fence(d, Rule.FENCE_UNAUTHORIZED_PRIMARY);
+        }
+        SystemId cluster = stored.systemId();
+        boolean foreign = cluster != null && !cluster.equals(d.seen.postgres().systemId());
+        Decision lease =
+                d.notYet(Rule.RETAKE_LEASE) && !foreign
+                        ? Votes.forLease(d, stored, Rule.RETAKE_LEASE)
+                        : null;
+        if (lease != null) {
+            d.memory.lease = d.memory.lease.takes(d.seen);
+            return lease;
+        }
+        if (!d.permits(Rule.FENCE_WITHOUT_LEASE)) {
+            return d.hold(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE);
+        }
+        Decision again = foreign ? null : VanishedLease.tryAgain(d);
+        return again != null ? again : Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE);
+    }
+
+    // ---- standby
+
+    private Decision standby(LocalPostgres.Standby standby) {
+        ClusterView view = OutdatedDcs.trusted(d, stored);
+        FailoverRequest request = FailoverRequests.dueRequest(d, view);
+        return d.first(
+                () -> outOfRace(view, request),
+                () -> VanishedLease.await(d, view, request),
+                () -> giveUpRequest(view),
+                () -> backoff(standby, request),
+                new LeaderRace(d, view, standby, request)::decide);
+    }
+
+    /// Checks the conditions that exclude this member regardless of the other members.
+    private @Nullable Decision outOfRace(ClusterView view, @Nullable FailoverRequest request) {
+        boolean iAmAskedFor = request != null && d.me().equals(request.target());
+        if (d.memory.election.staysOutAt(d.seen.now())) {
+            return d.holdFor(SOON, Rule.RACE_AFTER_FAILED_PROMOTE);
+        }
+        Decision promised = forgottenPromise(view);
+        if (promised != null) {
+            return promised;
+        }
+        if (d.paused()) {
+            boolean mayLead = iAmAskedFor || FailoverRequests.handedOver(d, view, request);
+            return mayLead && !d.seen.me().tags().noFailover()
+                    ? null
+                    : d.hold(Rule.NO_RACE_IN_PAUSE);
+        }
+        if (d.seen.me().tags().noFailover()) {
+            return d.hold(Rule.NOT_ALLOWED_TO_PROMOTE);
+        }
+        if (!d.seen.watchdogHealthy()) {
+            return d.hold(Rule.NO_RACE_WITHOUT_WATCHDOG);
+        }
+        if (Connections.refusesClients(d.seen)) {
+            return d.holdFor(SOON, Rule.NO_RACE_WHILE_HUNG);
+        }
+        StorageFault storage = StorageFaults.certain(d.seen);
+        if (storage != null) {
+            return d.hold(Rule.NO_RACE_WITHOUT_STORAGE, storage.problem());
+        }
+        Decision unlisted = unlisted(view);
+        if (unlisted != null) {
+            return unlisted;
+        }
+        boolean manual = request instanceof FailoverRequest.Failover && iAmAskedFor;
+        if (Candidates.syncActive(d, view)
+                && !Candidates.quorumActive(d, view)
+                && !manual
+                && !view.sync().value().includes(d.me())) {
+            return d.hold(Rule.NOT_SYNCHRONOUS, view.sync().value().standbys());
+        }
+        return null;
+    }
+
+    /// A member outside the failsafe list cannot know whether a primary runs by consent. But it may
+    /// be the only candidate, so it races once the listed members have had one ttl, if all of them
+    /// respond as standbys.
+    private @Nullable Decision unlisted(ClusterView view) {
+        Eligibility rules = Candidates.eligibility(d, view);
+        if (!rules.isOutOfFailsafe(d.me())) {
+            return null;
+        }
+        boolean overdue = d.raceLasts(d.ttl());
+        return d.firstIfAny(
+                () ->
+                        FailsafeMembers.mayJoinUnlisted(rules, d.me(), overdue)
+                                ? d.askMissing(
+                                        Rule.ASK_FAILSAFE_MEMBERS,
+                                        Candidates.failsafePeers(view, d.me()))
+                                : null,
+                () ->
+                        FailsafeMembers.joinsUnlisted(
+                                        rules,
+                                        d.me(),
+                                        overdue,
+                                        name -> Candidates.answerOf(d, name))
+                                ? null
+                                : d.hold(Rule.NOT_IN_FAILSAFE));
+    }
+
+    /// Failsafe consent is lost when the agent restarts. For one ttl after startup it is therefore
+    /// assumed to have been given, unless every member that could have requested it responds as a
+    /// standby. In quorum failsafe mode the votes cover this case.
+    private @Nullable Decision forgottenPromise(ClusterView view) {
+
+        if (d.seen.settings().failsafe() == FailsafeMode.OFF
+                || view.failsafe().value().isEmpty()
+                || view.failsafe().value().needsVotes()
+                || d.memory.agent.hasRunForTtl(d.seen)) {
+            return null;
+        }
+        Collection<Peer> peers = Candidates.allKnownPeers(d, view).values();
+        return d.firstIfAny(
+                () -> d.askMissing(Rule.ASK_PEERS, peers),
+                () ->
+                        Votes.allOthersFollow(d, view)
+                                ? null
+                                : d.holdFor(SOON, Rule.PROMISE_MAY_RUN));
+    }
+
+    /// Implements `primary_race_backoff`. If WAL still arrives, the primary is alive. WAL has one
+    /// `loop_wait` to arrive.
+    private @Nullable Decision backoff(
+            LocalPostgres.Standby standby, @Nullable FailoverRequest request) {
+        Duration backoff = d.seen.settings().primaryRaceBackoff();
+        Long since = d.memory.election.sinceNanos();
+        StandbyState.WalProgress wal = d.memory.standby.wal();
+        if (backoff.isZero()
+                || since == null
+                || request != null
+                || d.standbyCluster()
+                || wal == null
+                || !wal.compared()) {
+            return null;
+        }
+        Long movedAt = wal.movedNanos();
+        boolean moved =
+                !d.hasElapsed(since, d.loopWait())
+                        || (standby.isStreaming()
+                                && movedAt != null
+                                && !d.hasElapsed(movedAt, d.loopWait()));
+        Duration left = backoff.minusNanos(d.seen.now() - since);
+        return left.isPositive() && moved
+                ? d.holdFor(SOON, Rule.RACE_BACKOFF, left.toSeconds())
+                : null;
+    }
+
+    // ---- requested switchover or failover
+
+    /// Clears a current or scheduled request for this member if it could not take over for a whole
+    /// ttl. Patroni members would otherwise wait for it indefinitely.
+    private @Nullable Decision giveUpRequest(ClusterView view) {
+        Versioned<FailoverRequest> key = view.failover();
+        return key != null
+                        && d.me().equals(key.value().target())
+                        && !d.paused()
+                        && FailoverRequests.requestHasHadItsTurn(d)
+                        && d.notYet(Rule.CLEAR_REQUEST)
+                ? SwitchoverRules.clear(d, key, "this member cannot be promoted")
+                : null;
+    }
+}

@@ -1,0 +1,441 @@
+package io.tamada.ha.policy.rules.election;
+
+import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.LeaderKey;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.Sites;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.ElectionFacts;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.Handover;
+import io.tamada.ha.policy.questions.election.Ballot;
+import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.election.Contender;
+import io.tamada.ha.policy.questions.election.FailoverRequests;
+import io.tamada.ha.policy.questions.election.LivePeers;
+import io.tamada.ha.policy.questions.election.OutdatedDcs;
+import io.tamada.ha.policy.questions.election.Race;
+import io.tamada.ha.policy.questions.election.Timelines;
+import io.tamada.ha.policy.questions.election.Veto;
+import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.rules.leader.SuccessionRules;
+import io.tamada.ha.policy.rules.lease.Votes;
+import io.tamada.ha.policy.state.AbandonedWal;
+import io.tamada.ha.policy.state.Heartbeat;
+import io.tamada.ha.policy.state.LeaderTraces;
+import io.tamada.ha.port.PostgresOrder;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The race of a standby that may be promoted: it makes its WAL position final, compares it with
+/// the other members, and acquires the lease if it is the best or the requested candidate.
+///
+/// @param view the keys that can be trusted
+/// @param request the switchover or failover that is due; null for none
+record LeaderRace(
+        DecisionContext d,
+        ClusterView view,
+        LocalPostgres.Standby standby,
+        @Nullable FailoverRequest request) {
+    /// The polling interval while WAL positions are about to become final.
+    private static final Duration SOON = Duration.ofMillis(500);
+
+    private static final Duration VERY_SOON = Duration.ofMillis(50);
+
+    private static final Duration AT_ONCE = Duration.ofMillis(1);
+
+    /// How long a race waits for the local and remote WAL receivers to stop.
+    private static final Duration REVOKE_LIMIT = Duration.ofSeconds(1);
+
+    Decision decide() {
+        boolean lossAccepted = request instanceof FailoverRequest.Failover;
+        boolean appointed = request != null && d.me().equals(request.target());
+        boolean hasAll =
+                Handover.isComplete(d, view, request, standby.position())
+                        && !keysAreInDoubt()
+                        && !Candidates.quorumActive(d, view);
+        if (appointed && (lossAccepted || hasAll)) {
+            // No comparison is needed, except in a switchover in quorum mode, where a single
+            // voter may lack commits that others confirmed.
+            String unfit = lossAccepted ? null : unfit();
+            return unfit == null ? acquire() : notBest(unfit);
+        }
+        Decision revoked = stopReceiver();
+        if (revoked != null) {
+            return revoked;
+        }
+        if (Handover.isIncomplete(d, view, request, standby.position())
+                && !FailoverRequests.handedOver(d, view, request)
+                && !d.raceLasts(d.ttl())) {
+            return notBest("the last WAL of the former leader is missing");
+        }
+        if (request != null && !appointed) {
+            return requested(request.target());
+        }
+        String unfit = unfit();
+        return unfit != null
+                ? notBest(unfit)
+                : race(racePeers(), FailoverRequests.formerLeader(d, view));
+    }
+
+    /// Stops the WAL receiver before positions are compared, so that the local position is final.
+    private @Nullable Decision stopReceiver() {
+        if (d.standbyCluster()) {
+            return null;
+        }
+        String generation = generation();
+        boolean published = Objects.equals(d.memory.election.generation(), generation);
+        boolean waitedEnough = d.raceLasts(REVOKE_LIMIT);
+        if (published && (!standby.isStreaming() || waitedEnough)) {
+            return null;
+        }
+        boolean attached = standby.isStreaming() || !Upstream.none().equals(standby.upstream());
+        if (attached && d.notYet(Rule.STOP_RECEIVER)) {
+            return d.operate(Rule.STOP_RECEIVER, new PostgresOrder.Follow(Upstream.none(), false));
+        }
+        if (standby.isStreaming() && !waitedEnough) {
+            return d.holdFor(VERY_SOON, Rule.RECEIVER_STOPS);
+        }
+        d.memory.election = d.memory.election.positionIsFinal(generation);
+        // End the cycle here, so that the position is published as final before peers request it.
+        return d.holdFor(AT_ONCE, Rule.POSITION_IS_FINAL);
+    }
+
+    /// Returns an identifier of the ended lease that is the same on all members.
+    private String generation() {
+        ClusterView before = d.memory.cluster.lastHealthy();
+        return before != null
+                        && before.leader()
+                                instanceof LeaderKey.HeldBy(MemberName name, _, String session)
+                ? name + "@" + session
+                : "none";
+    }
+
+    private Decision requested(@Nullable MemberName target) {
+        Lsn mine = standby.position();
+        MemberName from =
+                request instanceof FailoverRequest.Switchover(MemberName leader, _, _, _)
+                        ? leader
+                        : null;
+        Decision waiting =
+                FailoverRequests.requestHasHadItsTurn(d)
+                        ? null
+                        : target != null ? waitForCandidate(target) : waitForSite(from);
+        if (waiting != null) {
+            return waiting;
+        }
+        String unfit = unfit();
+        if (unfit != null) {
+            return notBest(unfit);
+        }
+        if (d.paused()) {
+            return acquire();
+        }
+        boolean quorum = Candidates.quorumActive(d, view);
+        if (d.me().equals(from)) {
+            Decision others = leaveItToOthers(mine, target);
+            if (others != null) {
+                return others;
+            }
+            if (!quorum) {
+                return acquire();
+            }
+        }
+        // The successor may have been the leader and then failed. In that case votes are needed to
+        // find its acknowledged commits, and the former leader's vote counts.
+        boolean all =
+                (quorum && d.raceLasts(REVOKE_LIMIT))
+                        || Handover.isIncomplete(d, view, request, mine);
+        Collection<Peer> peers =
+                racePeers().stream().filter(p -> all || !p.name().equals(from)).toList();
+        return race(peers, from);
+    }
+
+    /// The members of a requested site race among themselves, for as long as one of them can.
+    private @Nullable Decision waitForSite(@Nullable MemberName formerLeader) {
+        String site = request == null ? null : request.site();
+        if (site == null || site.equals(d.seen.site())) {
+            return null;
+        }
+        List<Peer> members =
+                racePeers().stream()
+                        .filter(peer ->
+                                site.equals(Sites.of(view, peer.name()))
+                                        && !peer.name().equals(formerLeader))
+                        .toList();
+        Decision waiting = d.askMissing(Rule.ASK_CANDIDATE, members);
+        for (int i = 0; waiting == null && i < members.size(); i++) {
+            waiting = waitForCandidate(members.get(i).name());
+        }
+        return waiting;
+    }
+
+    /// A healthy requested candidate takes precedence for up to one ttl.
+    private @Nullable Decision waitForCandidate(MemberName target) {
+        Peer peer = Candidates.allKnownPeers(d, view).get(target);
+        if (peer == null) {
+            return d.pass("the requested candidate " + target + " does not exist");
+        }
+        // A candidate without a key is probably lost. The timeouts of all lost members run
+        // together,
+        // or they would outlast this member's own key.
+        Set<Peer> asked = new LinkedHashSet<>(List.of(peer));
+        if (view.member(target) == null) {
+            asked.addAll(racePeers());
+        }
+        Decision question = d.askMissing(Rule.ASK_CANDIDATE, asked);
+        if (question != null) {
+            return question;
+        }
+        if (d.answerOf(target) instanceof Answered a
+                && request != null
+                && Candidates.eligibility(d, view).admits(request, a)) {
+            // A candidate that has received all WAL does not stop its receiver for a comparison.
+            boolean compares =
+                    a.leaseGeneration() != null
+                            && a.leaseGeneration().equals(d.memory.election.generation());
+            if (compares
+                    && a.position().isBefore(standby.position())
+                    && !(request instanceof FailoverRequest.Failover)) {
+                return d.pass(
+                        "the requested candidate " + target + " has less WAL than this member");
+            }
+            return d.holdFor(SOON, Rule.CANDIDATE_GOES_FIRST, target);
+        }
+        return d.pass("the requested candidate " + target + " is not healthy");
+    }
+
+    /// The demoted leader takes over again only if no other member can, or none does within one
+    /// ttl.
+    private @Nullable Decision leaveItToOthers(Lsn mine, @Nullable MemberName sickCandidate) {
+        Lsn atLeast = d.standbyCluster() ? null : view.status().optime();
+        return switch (SuccessionRules.ask(d, view, null, sickCandidate, false, mine, atLeast)) {
+            case SuccessionRules.Answer.Ask(Decision question) -> question;
+            case SuccessionRules.Answer.Yes _ when !FailoverRequests.requestHasHadItsTurn(d) ->
+                    d.holdFor(SOON, Rule.OTHERS_GO_FIRST);
+            case SuccessionRules.Answer.Yes _, SuccessionRules.Answer.No _ -> null;
+        };
+    }
+
+    private Collection<Peer> racePeers() {
+        boolean sync = Candidates.syncActive(d, view);
+        SyncState state = view.sync().value();
+        return Candidates.allKnownPeers(d, view).values().stream()
+                .filter(p -> !sync || state.includes(p.name()))
+                .toList();
+    }
+
+    private Decision race(Collection<Peer> listed, @Nullable MemberName formerLeader) {
+        Set<MemberName> rivals =
+                OutdatedDcs.rivals(d, d.storedView(), Timelines.number(standby.timeline()));
+        Collection<Peer> peers = withRivals(listed, rivals);
+        Decision question = d.askMissing(Rule.ASK_PEERS, peers);
+        if (question != null) {
+            return question;
+        }
+        if (!d.raceLasts(REVOKE_LIMIT) && peers.stream().anyMatch(this::positionMayGrow)) {
+            return d.holdFor(VERY_SOON, Rule.POSITIONS_NOT_FINAL);
+        }
+        MemberName shutDown = shutDown(formerLeader);
+        if (shutDown != null) {
+            d.because(shutDown + " was the leader and has shut down");
+        }
+        notCompared(peers, shutDown);
+        Ballot ballot = ballot(peers);
+        peers.stream()
+                .filter(peer -> !peer.name().equals(shutDown))
+                .forEach(peer -> d.because(ballot.standing(peer.name(), d.me())));
+        String reason = ballot.against(d.me());
+        if (reason != null) {
+            return isNotReady(ballot) && ballot.farAhead() != null
+                    ? d.holdFor(SOON, Rule.WAIT_FOR_MEMBER_AHEAD, reason)
+                    : notBest(reason);
+        }
+        Set<MemberName> unheard = OutdatedDcs.unheard(d, d.storedView(), standby.timeline());
+        if (!unheard.isEmpty()) {
+            return d.holdFor(SOON, Rule.DCS_OUTDATED, unheard);
+        }
+        Set<MemberName> awaited = LivePeers.awaitedInRace(d, view, peers, formerLeader, rivals);
+        return awaited.isEmpty()
+                ? acquire(ballot.farAhead())
+                : d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
+    }
+
+    /// The members do not all get the DCS back at the same instant, so time counts only while this
+    /// one has reached it. A member that is not ready has had its ttl if the wait for the end of
+    /// the lease took that long.
+    private Ballot ballot(Collection<Peer> peers) {
+        Ballot ballot = ballot(peers, hasWaited(d.ttl()) && d.raceLasts(d.ttl()));
+        return hasWaited(d.ttl()) && isNotReady(ballot) ? ballot(peers, true) : ballot;
+    }
+
+    private static boolean isNotReady(Ballot ballot) {
+        return ballot.result() instanceof Ballot.Blocked b && b.veto() == Veto.NOT_READY;
+    }
+
+    private boolean hasWaited(Duration time) {
+        Heartbeat last = d.memory.cluster.heartbeat();
+        return d.hasLasted(d.memory.agent.dcsSinceNanos(), time)
+                && (d.raceLasts(time) || (last != null && d.hasLasted(last.vanishedNanos(), time)));
+    }
+
+    private Ballot ballot(Collection<Peer> peers, boolean overdue) {
+        ClusterView before = d.memory.cluster.lastHealthy();
+        MemberName lastLeader = before == null ? null : before.leaderName();
+        return Ballot.election(
+                Candidates.eligibility(d, view),
+                Stream.concat(Stream.of(d.me()), peers.stream().map(Peer::name)).toList(),
+                name -> Candidates.answerOf(d, name),
+                new Race(overdue, hasWaited(AbandonedWal.WAIT_MIN), lastLeader, request));
+    }
+
+    /// Returns what speaks against this member, whatever the peers report; null for nothing. The
+    /// lists in the DCS have rules of their own, which a pause and a request can waive.
+    private @Nullable String unfit() {
+        String branch =
+                d.standbyCluster()
+                        ? null
+                        : Problems.ofOtherBranch(
+                                d.seen, d.memory.rewind, d.memory.cluster.lastHealthy());
+        return branch != null
+                ? branch
+                : ballot(List.of(), false).objections(d.me()).stream()
+                        .filter(o ->
+                                o.reason() != Reason.NOT_IN_FAILSAFE
+                                        && o.reason() != Reason.NOT_SYNCHRONOUS)
+                        .map(o -> "this member " + o.sentence())
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    private boolean keysAreInDoubt() {
+        return d.memory.lease.isDoubted() || OutdatedDcs.isOutdated(d, d.storedView());
+    }
+
+    /// Adds members on a later timeline regardless of the keys, and all members if the keys are in
+    /// doubt.
+    private Collection<Peer> withRivals(Collection<Peer> listed, Set<MemberName> rivals) {
+        boolean doubted = keysAreInDoubt();
+        return Candidates.allKnownPeers(d, d.storedView()).values().stream()
+                .filter(p -> doubted || listed.contains(p) || rivals.contains(p.name()))
+                .toList();
+    }
+
+    /// Returns the former leader if, without a request, it has reported a clean stop and has not
+    /// returned as a standby. The key of one that has failed is gone, or shows another state.
+    private @Nullable MemberName shutDown(@Nullable MemberName formerLeader) {
+        MemberStatus member = formerLeader == null ? null : view.member(formerLeader);
+        if (member == null || request != null || member.name().equals(d.me())) {
+            return null;
+        }
+        PostgresState state = member.knownState().orElse(null);
+        return (state == PostgresState.STOPPING || state == PostgresState.STOPPED)
+                        && !(d.answerOf(member.name()) instanceof Answered)
+                ? formerLeader
+                : null;
+    }
+
+    /// Records the other members that are not compared.
+    private void notCompared(Collection<Peer> peers, @Nullable MemberName shutDown) {
+        Set<MemberName> compared = peers.stream().map(Peer::name).collect(Collectors.toSet());
+        for (MemberName name : view.members().keySet()) {
+            if (!compared.contains(name) && !name.equals(d.me()) && !name.equals(shutDown)) {
+                String why =
+                        Candidates.allKnownPeers(d, view).containsKey(name)
+                                ? " is not a candidate: it is not a synchronous standby, or it is the leader that stepped down"
+                                : " cannot be queried: it has not published an API address";
+                d.because(name + why);
+            }
+        }
+    }
+
+    /// Whether the peer reports a position that is final for a different lease.
+    private boolean positionMayGrow(Peer peer) {
+        return d.answerOf(peer.name()) instanceof Answered a
+                && a.inRecovery()
+                && a.leaseGeneration() != null
+                && !a.leaseGeneration().equals(d.memory.election.generation());
+    }
+
+    private Decision acquire() {
+        return acquire(null);
+    }
+
+    /// @param farAhead the member whose further WAL a promotion abandons; null for none
+    private Decision acquire(@Nullable Contender farAhead) {
+        boolean chosen =
+                request instanceof FailoverRequest.Failover && d.me().equals(request.target());
+        String other = chosen ? null : OutdatedDcs.otherBranch(d);
+        if (other != null) {
+            return d.holdFor(SOON, Rule.TWO_BRANCHES, other);
+        }
+        if (!d.notYet(Rule.WIN_RACE)) {
+            return d.holdFor(VERY_SOON, Rule.LOST_RACE);
+        }
+        Decision question = Votes.askListed(d, d.storedView());
+        if (question != null) {
+            return question;
+        }
+        d.memory.election =
+                d.memory.election.winsUnder(
+                        view.failover() == null ? null : view.failover().revision());
+        recordFacts();
+        Decision lease = Votes.forLease(d, d.storedView(), Rule.WIN_RACE);
+        if (lease instanceof Decision.Coordinate) {
+            d.memory.lease = d.memory.lease.trust(d.seen);
+            d.memory.election = d.memory.election.winsAfter(LeaderTraces.of(d.storedView()));
+            d.memory.election =
+                    d.memory.election.abandons(farAhead == null ? null : abandon(farAhead));
+        }
+        return lease == null ? Votes.tooFew(d, d.storedView()) : lease;
+    }
+
+    private void recordFacts() {
+        MemberName former = FailoverRequests.formerLeader(d, view);
+        FailoverRequest due = FailoverRequests.dueRequest(d, view);
+        // A request that an earlier winner has not cleared is not the cause of this election.
+        if (due instanceof FailoverRequest.Switchover(MemberName from, _, _, _)
+                && (former == null || former.equals(from))) {
+            former = from;
+            d.because("a switchover was requested");
+            d.fact(ElectionFacts.CAUSE, ElectionFacts.SWITCHOVER);
+        } else if (due instanceof FailoverRequest.Failover(MemberName to) && to.equals(d.me())) {
+            d.fact(ElectionFacts.CAUSE, ElectionFacts.MANUAL_FAILOVER);
+        } else if (shutDown(former) != null) {
+            d.fact(ElectionFacts.CAUSE, ElectionFacts.SHUTDOWN);
+        }
+        if (former != null) {
+            d.fact(ElectionFacts.FORMER_LEADER, former.value());
+        }
+    }
+
+    private Decision notBest(String reason) {
+        return d.holdFor(SOON, Rule.NOT_THE_HEALTHIEST, reason);
+    }
+
+    private AbandonedWal abandon(Contender holder) {
+        var wal =
+                new AbandonedWal(
+                        holder.name(), standby.position(), holder.position(), d.seen.now());
+        d.warn("giving up " + wal.text());
+        return wal;
+    }
+}

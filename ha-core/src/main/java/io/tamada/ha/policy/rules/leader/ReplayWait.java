@@ -1,0 +1,119 @@
+package io.tamada.ha.policy.rules.leader;
+
+import io.tamada.ha.limits.SwitchoverWait;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest.Switchover;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.WalSender;
+import io.tamada.ha.model.internal.Sites;
+import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.election.Obstacles;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.state.RequestState.Mark;
+import io.tamada.ha.policy.state.RequestState.Pending;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/// Lets the standbys replay their backlog before a switchover, while the primary still serves. A
+/// standby is promoted, and connects to a new primary, only when it has replayed all its WAL.
+///
+/// A busy standby always has some backlog. It is close if it replays in one round what the primary
+/// had written when the round began.
+record ReplayWait(
+        DecisionContext d,
+        ClusterView view,
+        LocalPostgres.Primary primary,
+        Switchover request,
+        Pending pending) {
+    private static final Duration ROUND = Duration.ofSeconds(1);
+    private static final long NEGLIGIBLE_BYTES = 1L << 20;
+
+    /// For a cascading standby, whose published positions are too old for a round.
+    private static final long SMALL_BYTES = 16L << 20;
+
+    static boolean isOn(DecisionContext d) {
+        Pending pending = d.memory.requests.pending();
+        return pending != null && pending.mark() != null;
+    }
+
+    /// Returns the members that could be promoted, but whose first commit would wait for a replay.
+    List<MemberName> slow() {
+        return candidates().stream().filter(name -> !commitsAtOnce(name)).toList();
+    }
+
+    /// Whether no candidate is ready. The preferred one of several gets two rounds to show that it
+    /// is.
+    boolean isNeeded() {
+        int slow = slow().size();
+        return slow > 0
+                && (slow == candidates().size()
+                        || !d.hasElapsed(pending.sinceNanos(), ROUND.multipliedBy(2)));
+    }
+
+    boolean isOver() {
+        return d.hasElapsed(pending.sinceNanos(), SwitchoverWait.of(request.maxGap()));
+    }
+
+    /// Begins the next round if one is due.
+    void goOn() {
+        if (pending.mark() == null || d.hasElapsed(pending.mark().atNanos(), ROUND)) {
+            d.memory.requests =
+                    d.memory.requests.pends(
+                            new Pending(
+                                    pending.request(),
+                                    pending.sinceNanos(),
+                                    new Mark(primary.position(), d.seen.now())));
+        }
+    }
+
+    private List<MemberName> candidates() {
+        String site = request.site();
+        return view.members().values().stream()
+                .filter(member -> member.isRunning() && Obstacles.mayLead(member))
+                .map(MemberStatus::name)
+                .filter(name -> !name.equals(d.me()) && SuccessionRules.syncAllows(d, view, name))
+                .filter(name -> request.target() == null || request.target().equals(name))
+                .filter(name -> site == null || site.equals(Sites.of(view, name)))
+                .toList();
+    }
+
+    /// This member has no backlog after its shutdown, and takes the candidate's place among the
+    /// synchronous standbys.
+    private boolean commitsAtOnce(MemberName candidate) {
+        SyncState key = view.sync().value();
+        int needed = Candidates.syncActive(d, view) ? key.standbys().size() - key.quorum() - 1 : 0;
+        return isClose(candidate)
+                && key.standbys().stream()
+                                .filter(name -> !name.equals(candidate) && isClose(name))
+                                .count()
+                        >= needed;
+    }
+
+    /// Unknown counts as close.
+    private boolean isClose(MemberName name) {
+        Lsn replayed =
+                primary.server().senders().stream()
+                        .filter(sender -> sender.applicationName().equalsIgnoreCase(name.value()))
+                        .map(WalSender::replay)
+                        .filter(Objects::nonNull)
+                        .reduce(Lsn::max)
+                        .orElse(null);
+        if (replayed == null) {
+            MemberStatus member = view.member(name);
+            return member == null
+                    || member.received() == null
+                    || member.replayed() == null
+                    || member.received().minus(member.replayed()) <= SMALL_BYTES;
+        }
+        Mark mark = pending.mark();
+        return primary.position().minus(replayed) <= NEGLIGIBLE_BYTES
+                || (mark != null
+                        && !replayed.isBefore(mark.position())
+                        && !d.hasElapsed(mark.atNanos(), ROUND.multipliedBy(2)));
+    }
+}

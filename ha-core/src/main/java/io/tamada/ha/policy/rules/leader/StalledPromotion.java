@@ -1,0 +1,100 @@
+package io.tamada.ha.policy.rules.leader;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.rules.lease.Demotion;
+import io.tamada.ha.policy.state.SteppingDown;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the next candidate take over if the winner's promotion makes no progress.
+public final class StalledPromotion {
+
+    /// Together with the stop and the next election, this takes less than a minute.
+    private static final Duration LIMIT = Duration.ofSeconds(40);
+
+    /// If the lease returns this soon, the other candidates failed too, so the promotion is not
+    /// interrupted again.
+    private static final Duration NOT_AGAIN = Duration.ofMinutes(10);
+
+    private StalledPromotion() {}
+
+    /// @return null to continue the promotion
+    public static @Nullable Decision decide(DecisionContext d, ClusterView view, Duration stalled) {
+        Long gaveWay = d.memory.election.gaveWayNanos();
+        if (!d.permits(Rule.PROMOTION_STALLED)
+                || stalled.compareTo(LIMIT) < 0
+                || d.seen.isTaskCancelled()
+                || (gaveWay != null && !d.hasElapsed(gaveWay, NOT_AGAIN))) {
+            return null;
+        }
+        return switch (SuccessionRules.anyNear(d, withCandidates(d, view))) {
+            case SuccessionRules.Answer.Ask(Decision question) -> question;
+            case SuccessionRules.Answer.No(String reason) ->
+                    d.pass(
+                            "the promotion makes no progress, but no member can take over: "
+                                    + reason);
+            case SuccessionRules.Answer.Yes _ -> {
+                d.memory.election = d.memory.election.givesWay(d.seen);
+                Demotion.begin(d, SteppingDown.Why.STALLED_PROMOTION);
+                // A promotion request cannot be cancelled.
+                yield d.said(new Decision.Fence(Rule.PROMOTION_STALLED));
+            }
+        };
+    }
+
+    /// The same for a winner that must be started as a standby first.
+    public static @Nullable Decision duringStart(DecisionContext d, ClusterView view) {
+        return d.standbyCluster() ? null : decide(d, view, d.stalled(Duration.ZERO));
+    }
+
+    /// The same for a stopped server that has not survived its promotions. Each start and each
+    /// attempt does work, but none gets further.
+    public static @Nullable Decision afterCrashes(DecisionContext d, ClusterView view) {
+        return d.seen.lease() != null
+                        && d.memory.leader.failedPromotions() > 1
+                        && d.seen.postgres() instanceof LocalPostgres.Stopped stopped
+                        && !hasEndedRecovery(stopped)
+                ? decide(d, view, LIMIT)
+                : null;
+    }
+
+    /// Returns the view with the other candidates of the election restored in `/sync`.
+    private static ClusterView withCandidates(DecisionContext d, ClusterView view) {
+        SyncState before = d.memory.leader.syncBeforeClaim();
+        if (before == null) {
+            return view;
+        }
+        SyncState all =
+                SyncState.of(d.me(), Candidates.othersInSyncKey(d.me(), before), before.quorum());
+        return view.toBuilder().sync(all).build();
+    }
+
+    /// Whether the stopped server ended recovery just before it stopped. If so, it may have
+    /// acknowledged commits, and this member remains the leader.
+    public static boolean hasEndedRecovery(LocalPostgres.Stopped stopped) {
+        ControlData control = stopped.control();
+        return control == null || control.state().wasPrimary();
+    }
+
+    /// Restores the `/sync` key from the election, so that its other members can take over. Allowed
+    /// only if the server has never accepted writes and has no pending promotion request.
+    ///
+    /// @return null if there is nothing to restore
+    public static @Nullable Decision restoreSyncKey(DecisionContext d, ClusterView view) {
+        SyncState before = d.memory.leader.syncBeforeClaim();
+        if (before == null
+                || d.seen.lease() == null
+                || !view.sync().value().isLeader(d.me())
+                || !d.notYet(Rule.SYNC_KEY_RESTORED)) {
+            return null;
+        }
+        return d.writeSync(Rule.SYNC_KEY_RESTORED, view, before);
+    }
+}

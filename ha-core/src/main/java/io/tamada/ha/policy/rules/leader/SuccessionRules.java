@@ -1,0 +1,167 @@
+package io.tamada.ha.policy.rules.leader;
+
+import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.health.internal.Eligibility;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.election.Ballot;
+import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.sync.AbsentStandbys;
+import io.tamada.ha.policy.questions.sync.AcknowledgedWal;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.state.SteppingDown;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Determines whether another member can take over from this leader now.
+public final class SuccessionRules {
+
+    private SuccessionRules() {}
+
+    public sealed interface Answer {
+
+        /// @param best the candidates, best first
+        record Yes(List<MemberName> best) implements Answer {}
+
+        record No(String reason) implements Answer {}
+
+        /// The peers must be queried first.
+        record Ask(Decision question) implements Answer {}
+    }
+
+    /// @param only the requested candidate; null for any
+    /// @param except a member to exclude; null for none
+    /// @param manual whether this is a manual failover, which may promote an asynchronous standby
+    /// @param atLeast the required position; null to apply the lag limit
+    public static Answer ask(
+            DecisionContext d,
+            ClusterView view,
+            @Nullable MemberName only,
+            @Nullable MemberName except,
+            boolean manual,
+            Lsn mine,
+            @Nullable Lsn atLeast) {
+        Collection<Peer> peers =
+                Candidates.members(d.me(), view).values().stream()
+                        .filter(p -> only == null || p.name().equals(only))
+                        .filter(p -> !p.name().equals(except))
+                        .filter(p -> !noFailover(view, p.name()))
+                        .filter(p -> manual || syncAllows(d, view, p.name()))
+                        .toList();
+        if (peers.isEmpty()) {
+            return new Answer.No(
+                    only == null
+                            ? "no other member may be promoted"
+                            : only + " may not be promoted");
+        }
+        boolean needsVotes = only == null && Candidates.quorumActive(d, view);
+        List<Peer> voters =
+                Candidates.members(d.me(), view).values().stream()
+                        .filter(p ->
+                                needsVotes
+                                        && !p.name().equals(except)
+                                        && view.sync().value().lists(p.name()))
+                        .toList();
+        Decision question =
+                d.askMissing(
+                        Rule.ASK_SUCCESSORS,
+                        Stream.concat(peers.stream(), voters.stream()).toList());
+        if (question != null) {
+            return new Answer.Ask(question);
+        }
+        Ballot ballot = Candidates.successors(d, view, peers, mine, atLeast);
+        for (Peer peer : peers) {
+            ballot.objections(peer.name()).stream()
+                    .findFirst()
+                    .ifPresent(o -> d.because(peer.name() + " " + o.sentence()));
+        }
+        List<MemberName> good = ballot.candidates();
+        List<Peer> complete =
+                voters.stream().filter(voter -> hasReached(d, voter, atLeast)).toList();
+        return !good.isEmpty()
+                        && (!needsVotes
+                                || Candidates.successors(d, view, complete, mine, atLeast).result()
+                                        instanceof Ballot.Winners)
+                ? new Answer.Yes(good)
+                : new Answer.No("no healthy candidate has enough WAL");
+    }
+
+    private static boolean hasReached(DecisionContext d, Peer peer, @Nullable Lsn position) {
+        return position == null
+                || (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
+                        && !a.position().isBefore(position));
+    }
+
+    /// Looks for any member that can replace this leader after a failure: one within the lag limit
+    /// of the commits that it may have acknowledged.
+    public static Answer anyNear(DecisionContext d, ClusterView view) {
+        Lsn mine =
+                d.seen.postgres() instanceof LocalPostgres.Primary p
+                        ? Objects.requireNonNullElse(AcknowledgedWal.end(d, view, p), p.position())
+                        : Eligibility.of(view, d.seen.settings()).position();
+        return ask(d, view, null, null, false, mine, null);
+    }
+
+    /// Like [#anyNear], for a server that can recover in place. In strict mode a successor without
+    /// another standby would wait for this member's recovery and rewind, and a crash that follows
+    /// the primary would use up the members.
+    public static Answer anyThatCanCommit(DecisionContext d, ClusterView view) {
+        if (!d.seen.settings().replication().isStrict() || d.standbyCluster()) {
+            return anyNear(d, view);
+        }
+        Decision question =
+                d.askMissing(Rule.ASK_SUCCESSORS, Candidates.members(d.me(), view).values());
+        Answer answer = question != null ? new Answer.Ask(question) : anyNear(d, view);
+        if (answer instanceof Answer.Yes(List<MemberName> best)) {
+            for (MemberName successor : best) {
+                if (view.members().values().stream()
+                        .noneMatch(other ->
+                                !other.name().equals(successor) && couldConfirm(d, view, other))) {
+                    return new Answer.No(successor + " would have no synchronous standby");
+                }
+            }
+        }
+        return answer;
+    }
+
+    private static boolean couldConfirm(DecisionContext d, ClusterView view, MemberStatus member) {
+        return d.answerOf(member.name()) instanceof PeerAnswer.Answered a
+                && Eligibility.vouches(a)
+                && AbsentStandbys.canStoreWal(a)
+                && AbsentStandbys.mayBeSynchronous(d, view, member)
+                && Eligibility.of(view, d.seen.settings())
+                                .first(member.name(), a, Set.of(Reason.LAG, Reason.DIVERGED))
+                        == null;
+    }
+
+    private static boolean noFailover(ClusterView view, MemberName name) {
+        MemberStatus member = view.member(name);
+        return member != null && member.tags().noFailover();
+    }
+
+    /// In synchronous mode, only a synchronous standby may take over.
+    static boolean syncAllows(DecisionContext d, ClusterView view, MemberName name) {
+        return !Candidates.syncActive(d, view) || view.sync().value().lists(name);
+    }
+
+    /// Finds the members that have this leader's shutdown checkpoint, that is, a position past the
+    /// start of that record.
+    public static Answer whoHasAll(
+            DecisionContext d, ClusterView view, SteppingDown down, ControlData.Shutdown shutdown) {
+        MemberName only = down.candidate();
+        Lsn past = shutdown.checkpoint().plus(1);
+        return ask(d, view, only, null, only != null, shutdown.publish(), past);
+    }
+}

@@ -1,0 +1,152 @@
+package io.tamada.ha.policy.rules.lease;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.FailsafeMode;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Revision;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.election.FailsafeMembers;
+import io.tamada.ha.policy.questions.sync.AbsentStandbys;
+import io.tamada.ha.policy.rules.DecisionContext;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Maintains the failsafe list on the leader.
+///
+/// The leader relies only on a list that it wrote under its current lease. Each write is
+/// conditional on the previous revision, so an applied write invalidates all earlier writes with an
+/// unknown result, from any leader. It also proves that the lease was requested under the list that
+/// is still in effect.
+public final class FailsafeListRules {
+
+    private FailsafeListRules() {}
+
+    /// Whether the list is in use: failsafe mode is on, or the last list that requires votes has
+    /// not been withdrawn.
+    static boolean isInForce(DecisionContext d, FailsafeList list) {
+        return d.seen.settings().failsafe() != FailsafeMode.OFF || list.needsVotes();
+    }
+
+    /// A new lease is valid only if the list has not changed since the request and the votes are
+    /// still binding. Otherwise another member may have become the leader and obtained consent in
+    /// between.
+    static @Nullable Decision prove(DecisionContext d, ClusterView view) {
+        Revision asked = d.memory.failsafeList.listWhenAsked();
+        if (asked == null) {
+            return null;
+        }
+        Duration lasts = view.failsafe().value().promise();
+        boolean late = lasts != null && d.hasElapsed(d.memory.lease.askedNanos(), lasts);
+        if (late || !asked.equals(view.failsafe().revision())) {
+            return d.release(Rule.FAILSAFE_LIST_CHANGED, null);
+        }
+        return d.notYet(Rule.PUBLISH_FAILSAFE)
+                ? write(d, view)
+                : d.release(Rule.FAILSAFE_LIST_CHANGED, null);
+    }
+
+    /// Notes in the list that this leader has stopped its server, before it releases the lease. The
+    /// others then know that it does not run by their consent, although it no longer responds. It
+    /// can do so again only under a list that it has written since, which removes the note.
+    ///
+    /// @return null if the lease may be released
+    public static @Nullable Decision noteStop(DecisionContext d) {
+        ClusterView view = d.seen.viewOrEmpty();
+        FailsafeList stored = view.failsafe().value();
+        String url = stored.members().get(d.me());
+        boolean stopped = !d.seen.postgres().isUp() || d.shutdown() != null;
+        if (url == null
+                || !stopped
+                || FailsafeMembers.hasStopped(stored, d.me())
+                || !isInForce(d, stored)
+                || !d.notYet(Rule.NOTE_STOP_IN_FAILSAFE)) {
+            return null;
+        }
+        d.memory.failsafeList = d.memory.failsafeList.disowns();
+        d.memory.lease = d.memory.lease.primaryIsGone();
+        Map<MemberName, String> members = new TreeMap<>(stored.members());
+        members.put(d.me(), url + FailsafeMembers.STOPPED);
+        var list = new DcsEntry.Failsafe(new FailsafeList(members, stored.promise()));
+        return d.write(
+                Rule.NOTE_STOP_IN_FAILSAFE, list, Precondition.at(view.failsafe().revision()));
+    }
+
+    /// Updates the list in every HA cycle to match the members and the configured mode.
+    public static @Nullable Decision keep(DecisionContext d, ClusterView view) {
+        FailsafeList stored = view.failsafe().value();
+        if (!isInForce(d, stored) || !d.notYet(Rule.PUBLISH_FAILSAFE)) {
+            return null;
+        }
+        boolean certain =
+                d.memory.failsafeList.listIsOurs() && d.memory.failsafeList.listInDoubt() == null;
+        return certain && wanted(d, view).equals(stored) ? null : write(d, view);
+    }
+
+    private static Decision write(DecisionContext d, ClusterView view) {
+        FailsafeList list = wanted(d, view);
+        if (d.seen.settings().failsafe() == FailsafeMode.QUORUM && !list.needsVotes()) {
+            d.because(
+                    "failsafe_mode: quorum requires at least three members, all with an agent that supports voting; until then the consent of all members is required");
+        }
+        d.memory.failsafeList = d.memory.failsafeList.sends(list);
+        Precondition unchanged = Precondition.at(view.failsafe().revision());
+        return d.write(Rule.PUBLISH_FAILSAFE, new DcsEntry.Failsafe(list), unchanged);
+    }
+
+    /// Returns the list of this member and all members in the view that have a REST API URL. A
+    /// member stays without a key while that may be due to the DCS, or while commits depend on it.
+    private static FailsafeList wanted(DecisionContext d, ClusterView view) {
+        Map<MemberName, String> members = new TreeMap<>();
+        Candidates.members(d.me(), view).values().forEach(p -> members.put(p.name(), p.apiUrl()));
+        FailsafeList stored = view.failsafe().value();
+        stored.members()
+                .forEach((name, url) -> {
+                    if (view.member(name) == null
+                            && !d.memory.cluster.wasLost(d.seen, name)
+                            && (d.memory.agent.keysMayReturn(d.seen)
+                                    || AbsentStandbys.stillAcknowledges(d, view, name))) {
+                        members.put(name, url);
+                    }
+                });
+        if (!members.isEmpty() && Candidates.syncActive(d, view)) {
+            // A member that /sync names may be the only one that the voters confirm when it
+            // returns.
+            stored.members()
+                    .forEach((name, url) -> {
+                        if (view.sync().value().includes(name)) {
+                            members.putIfAbsent(name, url);
+                        }
+                    });
+        }
+        if (!stored.isEmpty()
+                && view.status().reservation() != null
+                && d.seen.postgres().mayAcceptWrites()) {
+            // Until the new timeline is published, only this list keeps a former leader that has
+            // returned from being elected on the old one.
+            members.keySet().retainAll(stored.members().keySet());
+        }
+        members.put(d.me(), d.seen.me().apiUrl());
+        boolean majority =
+                d.seen.settings().failsafe() == FailsafeMode.QUORUM
+                        && !d.standbyCluster()
+                        && members.size() >= FailsafeList.MAJORITY_OF
+                        && members.keySet().stream().allMatch(name -> votes(d, view, name));
+        return new FailsafeList(members, majority ? d.ttl() : null);
+    }
+
+    private static boolean votes(DecisionContext d, ClusterView view, MemberName name) {
+        MemberStatus member = view.member(name);
+        return name.equals(d.me())
+                || (member == null
+                        ? view.failsafe().value().needsVotes()
+                        : member.software() != null);
+    }
+}

@@ -1,0 +1,150 @@
+package io.tamada.ha.policy.rules.lease;
+
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.election.LivePeers;
+import io.tamada.ha.policy.questions.election.Origins;
+import io.tamada.ha.policy.questions.election.Timelines;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.state.LeaderTraces;
+import io.tamada.ha.policy.state.SteppingDown;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a new lease may be used.
+///
+/// A standby is promoted only under the grant that its own election received, and only if no other
+/// member has led since that election read the DCS. It gives back a key that it holds in any other
+/// way, and runs again.
+///
+/// The data of a primary may go on without an election, once the DCS and the other members show no
+/// later leader. A leader key with this member's name proves little: the DCS may have been
+/// restored, or may have applied a request long after it was sent.
+public record LeaseVerification(DecisionContext d, ClusterView view) {
+
+    private static final Duration SOON = Duration.ofMillis(200);
+
+    /// @return null if the lease may be used
+    public @Nullable Decision decide() {
+        if (d.seen.lease() != null && wasOvertaken()) {
+            return d.release(Rule.SUPERSEDED, null, "another member has led since the election");
+        }
+        Long since = d.memory.lease.doubtedNanos();
+        if (since == null || d.seen.lease() == null || d.memory.steppingDown != null) {
+            return null;
+        }
+        LocalPostgres postgres = d.seen.postgres();
+        boolean primary = postgres.mayAcceptWrites() || d.seen.hasPrimaryData();
+        if (d.standbyCluster() || (d.paused() && primary)) {
+            d.memory.lease = d.memory.lease.trust(d.seen);
+            return null;
+        }
+        if (!primary || Origins.isUnauthorized(d.seen)) {
+            return d.paused() || hasRequestedNoPromotion()
+                    ? d.release(Rule.RELEASE_FOR_ELECTION, null)
+                    : giveUp(Rule.RELEASE_FOR_ELECTION);
+        }
+        if (!postgres.isUp() && showsLaterLeader()) {
+            return giveUp(Rule.SUPERSEDED, "another member has led since this server stopped");
+        }
+        Collection<Peer> peers = Candidates.members(d.me(), view).values();
+        Decision question = d.askMissing(Rule.ASK_PEERS, peers);
+        if (question != null) {
+            return question;
+        }
+        String objection = objection(peers);
+        if (objection != null) {
+            return giveUp(Rule.SUPERSEDED, objection);
+        }
+        List<MemberName> slow =
+                LivePeers.unanswered(d, view, peers)
+                        .filter(MemberStatus::isRunning)
+                        .map(MemberStatus::name)
+                        .toList();
+        if (!postgres.isUp() && !slow.isEmpty() && !d.hasElapsed(since, LivePeers.limit(d))) {
+            return d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, slow);
+        }
+        d.memory.lease = d.memory.lease.trust(d.seen);
+        return null;
+    }
+
+    /// A request for a promotion cannot be cancelled, so a standby that may have one is stopped. It
+    /// has none if this agent has seen the last lease end, and has reserved no timeline since.
+    private boolean hasRequestedNoPromotion() {
+        ClusterStatus.Reservation last = view.status().reservation();
+        return d.seen.postgres() instanceof LocalPostgres.Standby
+                && d.memory.election.generation() != null
+                && (last == null || !last.member().equals(d.me()));
+    }
+
+    /// Patroni reserves no timeline, but claims `/sync` before its promotion.
+    private boolean showsLaterLeader() {
+        Timeline mine = d.seen.postgres().timeline();
+        SyncState sync = view.sync().value();
+        return (mine != null
+                        && (Timelines.isAnnounced(view, mine.value() + 1)
+                                || d.memory.cluster.dcs().hasSeenLaterThan(mine)))
+                || (sync.isActive() && !sync.isLeader(d.me()));
+    }
+
+    private Decision giveUp(Rule rule, Object... details) {
+        return d.seen.postgres().isUp()
+                ? Demotion.stepDown(d, SteppingDown.Why.LEASE_LOST, rule, details)
+                : d.release(rule, null, details);
+    }
+
+    private @Nullable String objection(Collection<Peer> peers) {
+        Timeline mine = d.seen.postgres().timeline();
+        for (Peer peer : peers) {
+            Timeline theirs = timeline(peer.name());
+            if (Timelines.isLater(theirs, mine)) {
+                return "%s is on timeline %s, the local timeline is %s"
+                        .formatted(peer.name(), theirs, mine);
+            }
+            if (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
+                    && !a.hasDiverged()
+                    && a.lineage().conflictsWith(d.seen.data().lineage())) {
+                return peer.name() + " has the same timeline number from another promotion";
+            }
+            if (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
+                    && !a.inRecovery()
+                    && !d.seen.postgres().isUp()) {
+                return peer.name() + " accepts writes";
+            }
+        }
+        return null;
+    }
+
+    /// Returns null for a member that reports that it has diverged. Any other obstacle to its
+    /// promotion leaves its commits valid.
+    private @Nullable Timeline timeline(MemberName peer) {
+        if (d.answerOf(peer) instanceof PeerAnswer.Answered a) {
+            return a.hasDiverged() ? null : a.timeline();
+        }
+        MemberStatus member = view.member(peer);
+        return member == null ? null : member.dataTimeline();
+    }
+
+    /// Whether another member has led between the race and the grant of the lease. Only the first
+    /// view after the grant is compared, because this member then changes the keys itself.
+    private boolean wasOvertaken() {
+        LeaderTraces before = d.memory.election.wonAfter();
+        if (before != null && !before.equals(LeaderTraces.of(d.storedView()))) {
+            return true;
+        }
+        d.memory.election = d.memory.election.winsAfter(null);
+        return false;
+    }
+}

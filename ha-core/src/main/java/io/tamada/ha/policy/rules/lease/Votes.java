@@ -1,0 +1,145 @@
+package io.tamada.ha.policy.rules.lease;
+
+import io.tamada.ha.dcs.LeaseRequest;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.FailsafeMode;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.LeaseMargins;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.election.FailoverRequests;
+import io.tamada.ha.policy.questions.election.FailsafeMembers;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.port.PeerClient.Consent;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Collects votes before the lease is requested. In quorum failsafe mode a primary may be running
+/// without the DCS, so a free lease is not sufficient and a candidate also needs a majority of
+/// votes.
+///
+/// The list in the DCS determines whether votes are required. The configuration does not, because
+/// two members may have different versions of it.
+public final class Votes {
+
+    private Votes() {}
+
+    /// Returns the request for the lease, or for the votes that must precede it.
+    ///
+    /// @return null if there are too few votes
+    public static @Nullable Decision forLease(DecisionContext d, ClusterView view, Rule rule) {
+        FailsafeList list = view.failsafe().value();
+        Duration lasts = list.promise();
+        if (lasts != null && isCertain(d, view)) {
+            d.memory.lease = d.memory.lease.asks(d.seen);
+        } else if (lasts != null) {
+            Map<MemberName, Consent> answers = d.seen.evidence().consents();
+            if (answers == null) {
+                return ask(d, view, lasts);
+            }
+            if (!isElected(d, list, lasts, answers)) {
+                return null;
+            }
+        }
+        d.memory.failsafeList =
+                d.memory.failsafeList.asksUnder(
+                        FailsafeListRules.isInForce(d, list) ? view.failsafe().revision() : null);
+        return d.acquire(rule, LeaseRequest.Mode.IF_FREE);
+    }
+
+    /// Whether no other member can be running as a primary by failsafe consent.
+    private static boolean isCertain(DecisionContext d, ClusterView view) {
+        return isConsentedTo(d) || allOthersFollow(d, view) || isOverruled(d, view);
+    }
+
+    /// Whether this primary still has failsafe consent.
+    private static boolean isConsentedTo(DecisionContext d) {
+        long until = d.seen.memory().lease().consentUntilNanos();
+        return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.effectiveTtl()).toNanos();
+    }
+
+    /// After a leader has noted its stop, answers take the place of votes, which agents that have
+    /// just started cannot give.
+    ///
+    /// @return null if there is no such note, or the other members have been asked
+    public static @Nullable Decision askListed(DecisionContext d, ClusterView view) {
+        FailsafeList list = view.failsafe().value();
+        if (!list.needsVotes()
+                || list.members().keySet().stream()
+                        .noneMatch(name -> FailsafeMembers.hasStopped(list, name))) {
+            return null;
+        }
+        return d.askMissing(Rule.ASK_FAILSAFE_MEMBERS, Candidates.failsafePeers(view, d.me()));
+    }
+
+    /// The override for a permanently lost majority: an operator turned failsafe mode off and
+    /// requested a failover to this member.
+    private static boolean isOverruled(DecisionContext d, ClusterView view) {
+        return d.seen.settings().failsafe() == FailsafeMode.OFF
+                && FailoverRequests.dueRequest(d, view) instanceof FailoverRequest.Failover request
+                && d.me().equals(request.target());
+    }
+
+    /// Skips the peers that were unreachable earlier in this cycle.
+    private static Decision ask(DecisionContext d, ClusterView view, Duration lasts) {
+        FailsafeList list = view.failsafe().value();
+        Set<Peer> voters =
+                Candidates.allKnownPeers(d, view).values().stream()
+                        .filter(p -> list.includes(p.name()))
+                        .filter(p ->
+                                !(d.answerOf(p.name()) instanceof PeerAnswer.Silent)
+                                        || hasOnlyAnAgent(view.member(p.name())))
+                        .collect(Collectors.toSet());
+        d.memory.lease = d.memory.lease.asks(d.seen);
+        return d.said(
+                new Decision.AskVotes(Rule.ASK_VOTES, voters, lasts), Decision.namesOf(voters));
+    }
+
+    /// A member whose server does not run, such as the held standby of a major upgrade, reports no
+    /// position but can vote.
+    private static boolean hasOnlyAnAgent(@Nullable MemberStatus member) {
+        return member != null && !member.isRunning();
+    }
+
+    /// All votes must be binding at the same time, so they must arrive quickly.
+    private static boolean isElected(
+            DecisionContext d,
+            FailsafeList list,
+            Duration lasts,
+            Map<MemberName, Consent> answers) {
+        if (d.hasElapsed(d.memory.lease.askedNanos(), lasts.dividedBy(2))) {
+            d.because("the votes arrived too late");
+            return false;
+        }
+        int votes = 0;
+        for (MemberName member : list.members().keySet()) {
+            Consent answer = answers.get(member);
+            if (answer instanceof Consent.Accepted) {
+                votes++;
+            } else {
+                d.because(member + " did not vote: " + (answer == null ? "unreachable" : answer));
+            }
+        }
+        return votes >= list.majority();
+    }
+
+    /// Waits, because another member may be running as a primary by failsafe consent.
+    public static Decision tooFew(DecisionContext d, ClusterView view) {
+        FailsafeList list = view.failsafe().value();
+        return d.holdFor(
+                Duration.ofMillis(500), Rule.TOO_FEW_VOTES, list.majority(), list.members().size());
+    }
+
+    public static boolean allOthersFollow(DecisionContext d, ClusterView view) {
+        return FailsafeMembers.allOthersFollow(view, d.me(), name -> Candidates.answerOf(d, name));
+    }
+}

@@ -1,0 +1,266 @@
+package io.tamada.ha.policy.rules.recovery;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.HostFault;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.questions.standby.SharedHistory;
+import io.tamada.ha.policy.questions.standby.Upstreams;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.rules.agent.CommonRules;
+import io.tamada.ha.policy.rules.leader.HandoverRules;
+import io.tamada.ha.policy.rules.leader.LeaderRules;
+import io.tamada.ha.policy.rules.leader.StalledPromotion;
+import io.tamada.ha.policy.rules.leader.SuccessionRules;
+import io.tamada.ha.policy.rules.lease.Demotion;
+import io.tamada.ha.policy.state.RewindState;
+import io.tamada.ha.policy.state.StartState;
+import io.tamada.ha.policy.state.SteppingDown;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for a stopped server with data: release the lease, or start, recover, rewind or
+/// reinitialize.
+public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.Stopped stopped) {
+
+    /// How long a demoted member waits for a new leader before it starts without one.
+    private static final Duration SUCCESSION = Duration.ofSeconds(3);
+
+    private static final Duration SOON = Duration.ofMillis(500);
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
+    public Decision decide() {
+        if (d.paused()) {
+            return paused();
+        }
+        SteppingDown down = d.memory.steppingDown;
+        HostFault fault = stopped.lastFailure() == null ? null : d.seen.hostFault();
+        return d.first(
+                () -> down == null ? null : steppingDown(down),
+                () -> StorageRules.down(d),
+                () -> fault == null ? null : HostRules.handOver(d, view, fault),
+                this::afterFailedStart,
+                () -> StalledPromotion.afterCrashes(d, view),
+                d.seen.lease() != null ? this::leading : this::following);
+    }
+
+    // ---- maintenance mode
+
+    private Decision paused() {
+        SteppingDown down = d.memory.steppingDown;
+        if (down != null
+                && (down.why() == SteppingDown.Why.SWITCHOVER
+                        || down.why() == SteppingDown.Why.FAILOVER)) {
+            // Complete the request. The agent stopped the server for it, not an operator.
+            return d.first(() -> steppingDown(down), this::following);
+        }
+        d.memory.steppingDown = null;
+        if (d.mayRelease(Rule.RELEASE_DOWN_IN_PAUSE)) {
+            return d.release(Rule.RELEASE_DOWN_IN_PAUSE, d.published());
+        }
+        // While a request is open, the former leader may be the only member that can take over.
+        if (d.permits(Rule.START_STANDBY)
+                && (view.leaderName() != null || view.failover() != null)) {
+            return d.first(this::afterFailedStart, this::following);
+        }
+        return d.hold(Rule.DOWN_IN_PAUSE);
+    }
+
+    // ---- stepping down
+
+    /// @return null when stepping down is complete
+    private @Nullable Decision steppingDown(SteppingDown down) {
+        if (down.why() == SteppingDown.Why.STALLED_PROMOTION && d.seen.lease() != null) {
+            if (StalledPromotion.hasEndedRecovery(stopped)) {
+                d.memory.steppingDown = null;
+                d.memory.leader = d.memory.leader.replacesSyncKey(null);
+                d.memory.election = d.memory.election.staysOut(d.seen, false);
+                return null;
+            }
+            Decision restore = StalledPromotion.restoreSyncKey(d, view);
+            if (restore != null) {
+                return restore;
+            }
+        }
+        Decision unverified = HandoverRules.verify(d, view, down);
+        if (unverified != null) {
+            return unverified;
+        }
+        if (d.mayRelease(Rule.RELEASE_STEPPING_DOWN)) {
+            return Demotion.release(d, Rule.RELEASE_STEPPING_DOWN, d.published());
+        }
+        d.memory.rewind = d.memory.rewind.suspect();
+        long since = down.releasedAtNanos() != null ? down.releasedAtNanos() : down.sinceNanos();
+        MemberName leader = view.leaderName();
+        // A standby that gave up an unverified lease is a candidate, and may be the only one.
+        boolean candidate = down.why() == SteppingDown.Why.LEASE_LOST && !d.seen.hasPrimaryData();
+        boolean waits = leader == null ? !candidate : leader.equals(d.me());
+        if (waits && !d.hasElapsed(since, SUCCESSION)) {
+            return d.holdFor(SOON, Rule.WAIT_FOR_SUCCESSOR);
+        }
+        d.memory.steppingDown = null;
+        return null;
+    }
+
+    // ---- failed start
+
+    private @Nullable Decision afterFailedStart() {
+        boolean justFailed =
+                d.seen.task() instanceof TaskView.Ended(var task, var result)
+                        && !result.succeeded()
+                        && (StartState.isStart(task)
+                                || task instanceof PostgresTask.CrashRecovery
+                                || task instanceof PostgresTask.Rewind);
+        if (!justFailed && !(d.memory.start.recovering() && stopped.lastFailure() != null)) {
+            return again();
+        }
+        boolean releases = d.seen.hostFault() == null && d.mayRelease(Rule.RELEASE_CANNOT_START);
+        d.memory.start = d.memory.start.failureHandled(d.seen, !releases);
+        if (releases) {
+            d.memory.rewind = d.memory.rewind.suspect();
+            return d.release(Rule.RELEASE_CANNOT_START, d.published());
+        }
+
+        String problem = d.seen.failureOf(PostgresTask.class);
+        return d.holdFor(
+                RETRY, Rule.START_FAILED, problem != null ? problem : stopped.startFailure());
+    }
+
+    /// Delays the retry of a failed start, whatever woke the loop. The delay is longer after a
+    /// failed rewind, whose data may never start.
+    private @Nullable Decision again() {
+        Long failed = d.memory.start.failedNanos();
+        Duration pause = d.memory.rewind instanceof RewindState.Failed ? d.loopWait() : RETRY;
+        return failed == null || d.hasElapsed(failed, pause)
+                ? null
+                : d.holdFor(RETRY, Rule.START_FAILED, stopped.startFailure());
+    }
+
+    // ---- holding the lease
+
+    private Decision leading() {
+        Decision delay = CommonRules.delayStart(d);
+        if (delay != null) {
+            return d.first(() -> handOver(SuccessionRules.anyNear(d, view)), () -> delay);
+        }
+        Duration limit = d.seen.settings().primaryStartTimeout();
+        ControlData control = stopped.control();
+        Decision handOver =
+                limit.isZero() ? handOver(SuccessionRules.anyThatCanCommit(d, view)) : null;
+        if (handOver != null) {
+            return handOver;
+        }
+        boolean wasPrimary =
+                control != null
+                        && control.state().wasPrimary()
+                        && !stopped.standbySignal()
+                        && control.timeline().value() >= view.timeline();
+        if (wasPrimary && !limit.isZero() && !d.standbyCluster()) {
+            // It accepts writes as soon as recovery ends, even if the agent is not running.
+            var start = new PostgresTask.StartPrimary(d.startTimeout());
+            return d.first(
+                    () -> LeaderRules.guarded(d), () -> d.begin(Rule.START_CRASHED_PRIMARY, start));
+        }
+        if (d.standbyCluster()) {
+            return d.first(
+                    () -> repair(null),
+                    () ->
+                            d.startStandby(
+                                    Rule.START_STANDBY_LEADER,
+                                    Upstreams.wanted(d, view, null),
+                                    true));
+        }
+        d.memory.rewind = d.memory.rewind.trust();
+        return d.startStandby(Rule.START_TO_PROMOTE, Upstream.none(), false);
+    }
+
+    /// With `primary_start_timeout: 0`, or if the server keeps crashing, a healthy member takes
+    /// over immediately.
+    private @Nullable Decision handOver(SuccessionRules.Answer successors) {
+        return switch (successors) {
+            case SuccessionRules.Answer.Ask(Decision question) -> question;
+            case SuccessionRules.Answer.Yes _ -> {
+                Demotion.begin(d, SteppingDown.Why.FAILED_POSTGRES);
+                // Single-user recovery would write past the fork point and force a rewind. Skip it,
+                // unless a standby could replay the new timeline from an archive over these pages.
+                d.memory.start = d.memory.start.skipsCrashRecovery(!d.seen.data().readsArchive());
+                yield Demotion.release(d, Rule.RELEASE_CRASHED, null);
+            }
+            case SuccessionRules.Answer.No(String reason) ->
+                    d.pass("no immediate failover: " + reason);
+        };
+    }
+
+    // ---- without the lease
+
+    private Decision following() {
+
+        MemberName leader = view.leaderName();
+        Decision repair = d.firstIfAny(() -> repair(leader), () -> CommonRules.delayStart(d));
+        if (repair != null) {
+            return repair;
+        }
+        Upstream wanted = Upstreams.wanted(d, view, leader);
+        // pg_rewind leaves no label if it has found nothing to do, which does not refute the
+        // comparison.
+        boolean unchanged =
+                d.memory.rewind instanceof RewindState.Rewound
+                        && !stopped.backupLabel()
+                        && !SharedHistory.isEvident(d, view);
+        if (!unchanged && !SharedHistory.isInDoubt(d, wanted)) {
+            return d.startStandby(Rule.START_STANDBY, wanted, false, Upstreams.name(wanted));
+        }
+        // The data is compared again when the task ends. A backup may need a stream to finish its
+        // start.
+        Duration timeout = stopped.backupLabel() ? RETRY : d.startTimeout();
+        return d.begin(
+                Rule.START_STANDBY,
+                new PostgresTask.StartStandby(Upstream.none(), false, timeout),
+                Upstreams.name(Upstream.none()));
+    }
+
+    /// Compares and rewinds data that may have diverged before a server starts on it. After a start
+    /// it might never start again.
+    ///
+    /// @param leader null for the leader of a standby cluster
+    private @Nullable Decision repair(@Nullable MemberName leader) {
+        if (needsCrashRecovery()) {
+            d.memory.start = d.memory.start.skipsCrashRecovery(true);
+            return d.begin(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
+        }
+        boolean known =
+                stopped.backupLabel()
+                        ? SharedHistory.isEvident(d, view)
+                        : d.memory.rewind.wasExecuted();
+        if (!known && !d.memory.rewind.isOpen()) {
+            d.memory.rewind = d.memory.rewind.suspect();
+        }
+        return RewindRules.decide(d, view, leader);
+    }
+
+    /// A crashed primary must be consistent before it can be compared and rewound.
+    private boolean needsCrashRecovery() {
+        ControlData control = stopped.control();
+        if (control == null || d.memory.start.crashRecoveryTried() || stopped.backupLabel()) {
+            return false;
+        }
+        boolean unclean =
+                switch (control.state()) {
+                    case IN_PRODUCTION, SHUTTING_DOWN, IN_CRASH_RECOVERY -> true;
+                    case STARTING_UP,
+                            SHUT_DOWN,
+                            SHUT_DOWN_IN_RECOVERY,
+                            IN_ARCHIVE_RECOVERY,
+                            UNKNOWN ->
+                            false;
+                };
+        boolean useful = view.isLeaderless() || (d.seen.me().useRewind() && control.rewindable());
+        return unclean && useful && !stopped.standbySignal();
+    }
+}

@@ -1,0 +1,237 @@
+package io.tamada.ha.policy.rules.recovery;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.SiteHandover;
+import io.tamada.ha.policy.questions.election.Origins;
+import io.tamada.ha.policy.questions.election.Timelines;
+import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.standby.Upstreams;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.rules.sync.SyncStandbyRelease;
+import io.tamada.ha.policy.state.RewindState;
+import io.tamada.ha.port.Divergence;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for local data that may have diverged from the leader: compare, then rewind, reinitialize
+/// or raise an alarm.
+public final class RewindRules {
+
+    private static final Duration SOON = Duration.ofSeconds(1);
+
+    private static final Duration PROMOTION = Duration.ofSeconds(15);
+    private static final Duration USUAL_PROMOTION = Duration.ofSeconds(2);
+    private static final Duration VERY_SOON = Duration.ofMillis(200);
+
+    private static final String UNDECIDED = "cannot determine whether the data has diverged: ";
+
+    private RewindRules() {}
+
+    /// @return null if the member may follow the leader
+    public static @Nullable Decision decide(
+            DecisionContext d, ClusterView view, @Nullable MemberName leader) {
+        Upstream source = Upstreams.authority(d, view, leader);
+        if (Origins.isUnauthorized(d.seen)) {
+            // Without a leader the server runs as a standby, so that an operator can choose it.
+            return source.isNone() ? null : d.hold(Rule.UNAUTHORIZED_TIMELINE_KEPT);
+        }
+        if (source.isNone()) {
+            return d.memory.rewind instanceof RewindState.Needed needed && needed.isForGood()
+                    ? refuseToFollow(d, needed.reason())
+                    : null;
+        }
+        Decision undecided =
+                d.memory.rewind instanceof RewindState.Check ? compare(d, view, source) : null;
+        if (undecided != null) {
+            return undecided;
+        }
+        return switch (d.memory.rewind) {
+            case RewindState.Needed needed -> repair(d, view, source, needed);
+            case RewindState.Failed(String problem) -> afterFailure(d, source, problem);
+            case RewindState.Unsuspected _,
+                    RewindState.Check _,
+                    RewindState.NotNeeded _,
+                    RewindState.Rewound _ ->
+                    null;
+        };
+    }
+
+    private static @Nullable Decision compare(
+            DecisionContext d, ClusterView view, Upstream source) {
+        if (source instanceof Upstream.Remote(StandbyCluster remote) && remote.host() == null) {
+            // The source cluster is known only by its archive, so there is no server to compare
+            // with or wait for.
+            d.memory.rewind = d.memory.rewind.trust();
+            return null;
+        }
+        if (!canAnswer(view, source)) {
+            return waitForLeader(d);
+        }
+        if (Timelines.conflictsWithLeader(d.seen)) {
+            String reason = "the same timeline number comes from different promotions";
+            d.memory.rewind = new RewindState.Needed(reason, false);
+            return null;
+        }
+        if (source instanceof Upstream.Member
+                && d.seen.postgres() instanceof LocalPostgres.Standby standby) {
+            if (Timelines.isOnLeadersBranch(view, d.seen.data().lineage(), standby)) {
+                d.memory.rewind = new RewindState.NotNeeded();
+                return null;
+            }
+            if (d.memory.cluster.isLeaderOverdue(d.seen)) {
+                // A login to a lost host would block this member during the election.
+                return d.pass(UNDECIDED + "the leader has stopped renewing its lease");
+            }
+        }
+        if (!source.equals(d.seen.evidence().compared())) {
+            return d.said(new Decision.Compare(Rule.COMPARE_WITH_LEADER, source));
+        }
+        switch (d.seen.evidence().divergence()) {
+            case Divergence.None _ -> d.memory.rewind = new RewindState.NotNeeded();
+            // pg_rewind cannot work on a backup that has not been recovered.
+            case Divergence.Diverged(String reason, _)
+                    when d.seen.postgres() instanceof LocalPostgres.Stopped s && s.backupLabel() ->
+                    d.because("the backup must be recovered first: " + reason);
+            case Divergence.Diverged(String reason, boolean rewindable) -> {
+                boolean repairable = rewindable && !Problems.isOnLaterTimeline(d.seen);
+                d.memory.rewind = new RewindState.Needed(reason, repairable);
+                // The waits for the repair count from here, and not from the election.
+                d.memory.waits = d.memory.waits.waits(d.seen, false);
+            }
+            // The standby may start. It can be compared afterwards, and is harmless until then.
+            case Divergence.Undecided(String problem) -> d.because(UNDECIDED + problem);
+            case null -> d.because(UNDECIDED + "no response");
+        }
+        return null;
+    }
+
+    /// A stopped server waits for a limited time, because a rewind would have to stop it again. It
+    /// then starts without an upstream, so that it serves reads and can take over if the promotion
+    /// fails.
+    private static @Nullable Decision waitForLeader(DecisionContext d) {
+        String problem = "the leader is not running as a primary yet";
+        d.because(UNDECIDED + problem);
+        Long since = d.memory.waits.waiting();
+        Duration again = d.hasLasted(since, USUAL_PROMOTION) ? SOON : VERY_SOON;
+        return d.seen.postgres().isUp()
+                        || d.hasLasted(since, PROMOTION)
+                        || d.memory.cluster.isLeaderOverdue(d.seen)
+                ? null
+                : d.holdFor(again, Rule.DIVERGENCE_UNKNOWN, problem);
+    }
+
+    public static boolean canAnswer(ClusterView view, Upstream source) {
+        if (!(source instanceof Upstream.Member(MemberName name, _))) {
+            return true;
+        }
+        MemberStatus leader = view.member(name);
+        return leader != null && leader.isPrimary() && leader.isRunning();
+    }
+
+    private static @Nullable Decision repair(
+            DecisionContext d, ClusterView view, Upstream source, RewindState.Needed needed) {
+        String reason = needed.reason();
+        if (SiteHandover.isOpen(d.seen) && !needed.isForGood()) {
+            return d.pass("not rewinding WAL that the other site never received: " + reason);
+        }
+        if (Problems.isOnLaterTimeline(d.seen)) {
+            alarm(d);
+            return d.hold(Rule.NEWER_TIMELINE_KEPT);
+        }
+        if ((Problems.canRewind(d.seen) || Problems.mayCloneDiverged(d.seen))
+                && SyncStandbyRelease.keepsData(d, view, d.memory.waits.waiting())) {
+            return d.holdFor(SOON, Rule.WAIT_TO_LEAVE_SYNC_KEY);
+        }
+        if (needed.isForGood()) {
+            return sameNumberedBranch(d, source, reason);
+        }
+        if (Problems.canRewind(d.seen)) {
+            if (leaderGoesFirst(d, view)) {
+                return d.pass("not rewinding before the leader follows the source: " + reason);
+            }
+            String problem = d.seen.failureOf(PostgresTask.Rewind.class);
+            if (problem != null) {
+                return d.hold(Rule.REWIND_FAILED, problem);
+            }
+            if (source instanceof Upstream.Member(MemberName name, _)
+                    && !hasCheckpointed(view.member(name))) {
+                return d.holdFor(SOON, Rule.WAIT_FOR_LEADER_CHECKPOINT, name);
+            }
+            return d.begin(Rule.REWIND, new PostgresTask.Rewind(source), reason);
+        }
+        if (Problems.mayCloneDiverged(d.seen)) {
+            return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
+        }
+        alarm(d);
+        return null;
+    }
+
+    /// A member of a standby cluster is rewound to the source, but streams from its leader. It
+    /// therefore waits until that leader has left the abandoned timeline. This also covers a
+    /// demotion from its first instant, before the primary has recorded the [SiteHandover].
+    private static boolean leaderGoesFirst(DecisionContext d, ClusterView view) {
+        MemberStatus leader = view.leaderMember();
+        if (!d.standbyCluster() || !d.anotherLeads(view)) {
+            return false;
+        }
+        return leader == null
+                || leader.isPrimary()
+                || !leader.isRunning()
+                || (leader.timeline() != null
+                        && leader.timeline().equals(d.seen.postgres().timeline()));
+    }
+
+    /// PostgreSQL compares timelines by number. It would neither rewind nor refuse to stream, and
+    /// would corrupt the data. This member must therefore be reinitialized before it follows the
+    /// leader.
+    private static Decision sameNumberedBranch(DecisionContext d, Upstream source, String reason) {
+        if (Problems.mayCloneUnrewindable(d.seen)) {
+            return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
+        }
+        return refuseToFollow(d, reason);
+    }
+
+    private static Decision refuseToFollow(DecisionContext d, String reason) {
+        alarm(d);
+        return d.hold(Rule.DIVERGED_FOR_GOOD, reason);
+    }
+
+    private static @Nullable Decision afterFailure(
+            DecisionContext d, Upstream source, String problem) {
+        if (Problems.mayCloneAfterFailure(d.seen)) {
+            return reinitialize(d, Rule.CLONE_AFTER_REWIND_FAILED, source, problem);
+        }
+        alarm(d);
+        return null;
+    }
+
+    /// If the source has just refused a copy, the retry waits for a later HA cycle.
+    public static Decision reinitialize(
+            DecisionContext d, Rule rule, Upstream source, String reason) {
+        String refusal = d.seen.failureOf(PostgresTask.Reinitialize.class);
+        return refusal == null
+                ? d.begin(rule, new PostgresTask.Reinitialize(source, false), reason)
+                : d.hold(Rule.CLONE_FAILED, refusal);
+    }
+
+    /// Before its first checkpoint a promoted leader's control file still shows the old timeline.
+    private static boolean hasCheckpointed(@Nullable MemberStatus leader) {
+        return leader == null || !Boolean.FALSE.equals(leader.checkpointAfterPromote());
+    }
+
+    private static void alarm(DecisionContext d) {
+        Problem alarm = Problems.of(d.seen, d.memory.rewind);
+        if (alarm != null) {
+            d.warn("ALARM: " + alarm.message());
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.tamada.ha.policy.rules.sync;
+
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.rules.DecisionContext;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Has a synchronous standby removed from the synchronous set before it stops, so that commits do
+/// not wait for it.
+public final class SyncStandbyRelease {
+
+    private static final Duration SOON = Duration.ofMillis(200);
+
+    private static final Duration KEEP_DATA_MAX = Duration.ofSeconds(10);
+
+    private SyncStandbyRelease() {}
+
+    /// Whether a rewind or a new copy must wait, because another standby could not be elected
+    /// without this member's position. The leader ends that once the other standby streams.
+    ///
+    /// @param since when the wait began; null if it has not
+    public static boolean keepsData(DecisionContext d, ClusterView view, @Nullable Long since) {
+        SyncState sync = view.sync().value();
+        return sync.lists(d.me())
+                && !d.hasLasted(since, KEEP_DATA_MAX)
+                && view.members().values().stream()
+                        // One that is stopped without an alarm is being started or rewound.
+                        .filter(other -> other.isRunning() || !hasServerAlarm(other))
+                        .filter(other -> !other.tags().noSync())
+                        .map(MemberStatus::name)
+                        .filter(other -> !other.equals(d.me()) && !sync.isLeader(other))
+                        .anyMatch(other -> sync.quorum() > 0 || !sync.lists(other));
+    }
+
+    /// A warning does not keep a server from starting.
+    private static boolean hasServerAlarm(MemberStatus member) {
+        return member.alarms().stream()
+                .anyMatch(alarm -> alarm.severity() == Alarm.Severity.CRITICAL);
+    }
+
+    /// Like [#request], for a standby whose data is about to be replaced.
+    public static @Nullable Decision beforeReplacement(DecisionContext d, ClusterView view) {
+        Decision duty = request(d, view);
+        Long since = d.memory.requests.syncDutyReleasedAtNanos();
+        return duty == null && since != null && keepsData(d, view, since)
+                ? d.holdFor(SOON, Rule.WAIT_TO_LEAVE_SYNC_KEY)
+                : duty;
+    }
+
+    /// @return null if the standby may stop
+    public static @Nullable Decision request(DecisionContext d, ClusterView view) {
+        boolean onDuty =
+                d.seen.lease() == null
+                        && Candidates.syncActive(d, view)
+                        && !view.sync().value().isLeader(d.me())
+                        && view.sync().value().lists(d.me())
+                        && !view.isLeaderless();
+        if (!onDuty) {
+            return null;
+        }
+        d.memory.requests = d.memory.requests.releasesSyncDuty(d.seen, true);
+        Duration limit = d.loopWait().multipliedBy(2);
+        return d.hasLasted(d.memory.requests.syncDutyReleasedAtNanos(), limit)
+                ? d.pass("still a synchronous standby after " + limit.toSeconds() + " s")
+                : d.holdFor(SOON, Rule.GIVES_BACK_SYNC_DUTY);
+    }
+}

@@ -1,0 +1,5 @@
+/// Synchronous and quorum replication.
+@NullMarked
+package io.tamada.ha.policy.rules.sync;
+
+import org.jspecify.annotations.NullMarked;

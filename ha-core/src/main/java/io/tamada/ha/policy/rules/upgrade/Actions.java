@@ -1,0 +1,231 @@
+package io.tamada.ha.policy.rules.upgrade;
+
+import io.tamada.ha.dcs.LeaseRequest;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Durations;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.state.UpgradeState;
+import io.tamada.ha.policy.state.UpgradeState.Activity.Kind;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.PostgresTask.Stop;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.upgrade.LocalState;
+import io.tamada.ha.upgrade.Stage;
+import io.tamada.ha.upgrade.UpgradeCodec;
+import io.tamada.ha.upgrade.UpgradeRecord;
+import io.tamada.ha.upgrade.UpgradeRecord.Progress;
+import io.tamada.ha.upgrade.UpgradeStep;
+import io.tamada.ha.upgrade.UpgradeTask;
+import io.tamada.ha.upgrade.UpgradeView;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The decisions that the rules of an upgrade share, with their retries.
+record Actions(DecisionContext d, ClusterView view) {
+    static final Duration AT_ONCE = Duration.ofMillis(1);
+    static final Duration VERY_SOON = Duration.ofMillis(50);
+    static final Duration SOON = Duration.ofMillis(500);
+
+    static final PostgresTask STOP = new Stop(Stop.Mode.FAST, false, null, Stop.Reason.DEMOTION);
+
+    private static final Duration RETRY_MAX = Duration.ofSeconds(5);
+
+    /// An interrupted rewind leaves no usable data, so it gets this long.
+    private static final Duration REWIND_WAIT = Duration.ofMinutes(2);
+
+    UpgradeView upgrade() {
+        return d.seen.upgrade();
+    }
+
+    LocalState local() {
+        return upgrade().local();
+    }
+
+    Stage stage() {
+        return local().stage();
+    }
+
+    boolean phaseHasLasted(Duration time) {
+        return d.hasElapsed(d.memory.upgrade.sinceNanos(), time);
+    }
+
+    /// Whether every lease and failsafe consent of another member has expired.
+    boolean isUnledForTtl() {
+        Long since = d.memory.upgrade.unledSinceNanos();
+        return d.hasLasted(since, d.ttl())
+                && d.hasLasted(
+                        since,
+                        Objects.requireNonNullElse(view.failsafe().value().promise(), d.ttl()))
+                && d.seen.bindingPromise() == null;
+    }
+
+    boolean hasPrimary() {
+        MemberStatus leader = view.leaderMember();
+        return leader != null && leader.isRunning() && leader.isPrimary();
+    }
+
+    // ---- waiting
+
+    /// Ends the cycle without a change of the activity.
+    static Decision again(Duration after) {
+        return new Decision.Hold(Rule.MAJOR_UPGRADE, after);
+    }
+
+    Decision await(String what) {
+        return blocked("waiting for " + what, SOON);
+    }
+
+    Decision blocked(String reason, Duration atMost) {
+        d.memory.upgrade = d.memory.upgrade.does(d.seen, Kind.WAITS, reason);
+        return again(atMost);
+    }
+
+    Decision paused() {
+        return await("the end of the pause (tamadactl resume)");
+    }
+
+    // ---- steps and tasks
+
+    @Nullable TaskResult result(String title) {
+        UpgradeState.Attempt attempt = d.memory.upgrade.attempts().get(title);
+        return attempt == null ? null : attempt.result();
+    }
+
+    boolean isDone(UpgradeTask task) {
+        return result(task.title()) instanceof TaskResult.Succeeded;
+    }
+
+    /// Returns why a step has failed for good; otherwise null.
+    @Nullable String failure(UpgradeTask task) {
+        return result(task.title()) instanceof TaskResult.Failed(String problem, boolean retry)
+                        && !retry
+                ? task.title() + " failed: " + problem
+                : null;
+    }
+
+    /// Runs a step, and first stops the server if the step needs that.
+    Decision run(UpgradeTask task) {
+        MemberStatus leader = view.leaderMember();
+        UpgradeStep step =
+                new UpgradeStep(task, upgrade().record(), leader == null ? null : leader.connUrl());
+        return d.first(
+                () -> task.replacesData() ? stop(Rule.UPGRADE_STOPS, STOP) : null,
+                () -> backOff(task.title(), task.title()),
+                () -> d.said(new Decision.BeginStep(Rule.valueOf("UPGRADE_" + task.name()), step)));
+    }
+
+    Decision begin(Rule rule, PostgresTask task) {
+        return d.paused()
+                ? paused()
+                : d.first(
+                        () ->
+                                backOff(
+                                        task.title(),
+                                        task instanceof Stop
+                                                ? "stopping the server"
+                                                : "starting the primary"),
+                        () -> d.begin(rule, task));
+    }
+
+    /// Doubles the delay before each repetition, which does not count as progress.
+    private @Nullable Decision backOff(String title, String activity) {
+        UpgradeState.Attempt last = d.memory.upgrade.attempts().get(title);
+        if (last == null) {
+            d.memory.upgrade = d.memory.upgrade.does(d.seen, Kind.WORKS, activity);
+            return null;
+        }
+        Duration delay =
+                Durations.shorter(
+                        RETRY_MAX, VERY_SOON.multipliedBy(1L << Math.min(last.count() - 1, 10)));
+        Decision wait =
+                blocked(
+                        last.result() instanceof TaskResult.Failed(String problem, _)
+                                ? activity + " failed: " + problem
+                                : activity,
+                        Durations.shorter(delay, SOON));
+        return d.hasElapsed(last.atNanos(), delay) ? null : wait;
+    }
+
+    /// Returns null once no task and no server runs.
+    @Nullable Decision stop(Rule rule, PostgresTask stop) {
+        if (d.seen.task() instanceof TaskView.Running(PostgresTask task, _, boolean cancelled)) {
+            if (task instanceof Stop) {
+                return again(SOON);
+            }
+            return cancelled
+                            || d.paused()
+                            || (task instanceof PostgresTask.Rewind && !phaseHasLasted(REWIND_WAIT))
+                    ? await("the end of '" + task.title() + "'")
+                    : d.said(new Decision.Cancel(Rule.UPGRADE_CANCELS), task.title());
+        }
+        return d.seen.postgres().isUp() ? begin(rule, stop) : null;
+    }
+
+    // ---- the DCS
+
+    /// Whether the rule has not failed to write in this cycle, which would make the view outdated.
+    boolean mayWrite(Rule rule) {
+        return d.notYet(rule) || d.applied(rule);
+    }
+
+    Decision write(Rule rule, UpgradeRecord next, String detail) {
+        return mayWrite(rule)
+                ? d.write(rule, UpgradeCodec.encode(next), UpgradeCodec.unchanged(view), detail)
+                : again(VERY_SOON);
+    }
+
+    Decision advance(UpgradeRecord next) {
+        return write(Rule.UPGRADE_ADVANCES, next, word(next.phase()));
+    }
+
+    Decision abandon(UpgradeRecord record, String reason) {
+        return write(Rule.UPGRADE_ABANDONED, record.abandoned(reason), reason);
+    }
+
+    /// A member outside the plan reports only to a successor, so that the record does not grow.
+    @Nullable Decision report(UpgradeRecord record, Progress reached) {
+        boolean listed =
+                reached == Progress.STOPPED
+                        || record.plan().roles().containsKey(d.me())
+                        || record.progress().containsKey(d.me());
+        return listed && record.progressOf(d.me()) != reached
+                ? write(
+                        Rule.UPGRADE_REPORTS,
+                        record.with(d.me(), reached),
+                        "that this member is " + word(reached))
+                : null;
+    }
+
+    private static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /// Returns null once the lease is held, and the record has been read since it was granted.
+    @Nullable Decision acquire() {
+        if (d.seen.lease() != null) {
+            return d.granted(Rule.UPGRADE_ACQUIRES) ? again(AT_ONCE) : null;
+        }
+        if (d.anotherLeads(view) || !d.notYet(Rule.UPGRADE_ACQUIRES)) {
+            return await("the leader key");
+        }
+        d.memory.lease = d.memory.lease.takes(d.seen);
+        return d.acquire(Rule.UPGRADE_ACQUIRES, LeaseRequest.Mode.IF_FREE);
+    }
+
+    /// Stops the server, and then frees a leader key that has this member's name. No position is
+    /// published, because it may be one of the other version.
+    @Nullable Decision giveUpKey() {
+        return view.leader().isHeldBy(d.me()) && d.notYet(Rule.UPGRADE_RELEASES)
+                ? d.first(
+                        () -> stop(Rule.UPGRADE_STOPS, STOP),
+                        this::acquire,
+                        () -> d.release(Rule.UPGRADE_RELEASES, null))
+                : null;
+    }
+}

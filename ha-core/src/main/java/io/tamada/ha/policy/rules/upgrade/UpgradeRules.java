@@ -1,0 +1,333 @@
+package io.tamada.ha.policy.rules.upgrade;
+
+import io.tamada.ha.OperatorRequest;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.policy.CoordinationStep;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Durations;
+import io.tamada.ha.policy.LeaseMargins;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.questions.DuplicateName;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.rules.agent.LeavingRules;
+import io.tamada.ha.policy.rules.bootstrap.DuplicateNameRules;
+import io.tamada.ha.policy.rules.leader.LeaderRules;
+import io.tamada.ha.policy.rules.lease.Demotion;
+import io.tamada.ha.policy.rules.lease.OutageRules;
+import io.tamada.ha.policy.state.UpgradeState;
+import io.tamada.ha.policy.state.UpgradeState.Activity.Kind;
+import io.tamada.ha.upgrade.LocalState;
+import io.tamada.ha.upgrade.Stage;
+import io.tamada.ha.upgrade.UpgradeRecord;
+import io.tamada.ha.upgrade.UpgradeRecord.Phase;
+import io.tamada.ha.upgrade.UpgradeTask;
+import io.tamada.ha.upgrade.UpgradeView;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what a member does about a major upgrade.
+///
+/// One write to the record, [Phase#OPENING], separates the two versions. Before it any member may
+/// give the upgrade up, and nothing is lost. After it the old data never leads, except by a
+/// takeover, which first stops the other version everywhere.
+public final class UpgradeRules {
+    private final DecisionContext d;
+    private final ClusterView view;
+    private final Actions act;
+    private final UpgradeView upgrade;
+
+    private UpgradeRules(DecisionContext d, ClusterView view) {
+        this.d = d;
+        this.view = view;
+        act = new Actions(d, view);
+        upgrade = d.seen.upgrade();
+    }
+
+    /// Decides instead of the failover rules.
+    ///
+    /// @return null unless those are suspended
+    public static @Nullable Decision instead(DecisionContext d) {
+
+        if (!d.memory.upgrade.suspended()) {
+            return null;
+        }
+        Decision decision = new UpgradeRules(d, d.seen.viewOrEmpty()).suspended();
+        return decision.rule() == Rule.MAJOR_UPGRADE
+                ? d.said(decision, d.memory.upgrade.activity().text())
+                : decision;
+    }
+
+    /// Decides when the failover rules have nothing left to do.
+    ///
+    /// @return an action, or their wait, which may be shorter
+    public static Decision beside(DecisionContext d, Decision.Hold hold) {
+        ClusterView view = d.seen.view();
+        UpgradeView upgrade = d.seen.upgrade();
+        if (view == null
+                || d.seen.leaving()
+                || DuplicateName.isTaken(d.seen)
+                || (upgrade.record() == null && !upgrade.isLeftOver())) {
+            return hold;
+        }
+        Decision own = new UpgradeRules(d, view).background(hold.rule() == Rule.LEADS);
+        if (own == null) {
+            d.memory.upgrade = d.memory.upgrade.does(d.seen, Kind.WORKS, "");
+            return hold;
+        }
+        return own instanceof Decision.Hold(_, Duration atMost)
+                ? new Decision.Hold(hold.rule(), Durations.shorter(atMost, hold.atMost()))
+                : own;
+    }
+
+    private @Nullable Decision background(boolean leads) {
+        UpgradeRecord record = upgrade.record();
+        return d.firstIfAny(
+                this::abandon,
+                () -> trackFencing(leads),
+                this::superviseStep,
+                this::leftover,
+                () ->
+                        record == null || upgrade.isLeftOver()
+                                ? null
+                                : new BackgroundRules(d, act, record, leads).decide());
+    }
+
+    private Decision suspended() {
+        if (!upgrade.suspendsFailover()) {
+            return resume();
+        }
+        return d.first(
+                () -> DuplicateNameRules.decide(d),
+                this::leave,
+                this::refuseRequest,
+                this::outage,
+                this::fence,
+                this::abandon,
+                () -> trackFencing(false),
+                this::superviseStep,
+                this::leftover,
+                this::phase);
+    }
+
+    /// A lease that was acquired without an election must be regained as after a restart of the
+    /// agent.
+    private Decision resume() {
+        if (d.seen.lease() != null
+                && d.memory.lease.isDoubted()
+                && !d.seen.postgres().mayAcceptWrites()) {
+            return d.coordinate(Rule.UPGRADE_RELEASES, new CoordinationStep.Abandon());
+        }
+        d.memory.upgrade = d.memory.upgrade.resumed();
+        d.memory.forgetData();
+        return d.holdFor(Actions.AT_ONCE, Rule.UPGRADE_RESUMES_FAILOVER);
+    }
+
+    /// The usual rules would publish a position, which may be one of the other version.
+    private @Nullable Decision leave() {
+        if (!d.seen.leaving()) {
+            return null;
+        }
+        Decision usual = new LeavingRules(d, null).decide();
+        return usual.rule() == Rule.LEAVE_RELEASES ? d.release(Rule.LEAVE_RELEASES, null) : usual;
+    }
+
+    private @Nullable Decision refuseRequest() {
+        String why = "major upgrade already in progress";
+        return d.seen.requests().isEmpty()
+                ? null
+                : d.said(
+                        new Decision.Answer(
+                                Rule.REFUSE_REQUEST,
+                                d.seen.requests().getFirst().id(),
+                                new OperatorRequest.Outcome.Refused(
+                                        OperatorRequest.Reason.BUSY, why)),
+                        why);
+    }
+
+    /// A primary is kept or stopped as usual. No server is started to serve reads.
+    private @Nullable Decision outage() {
+        if (!(d.seen.store() instanceof StoreAnswer.Silent(String problem))) {
+            d.memory.steppingDown = null;
+            return null;
+        }
+        return d.seen.isWritable()
+                ? new OutageRules(d, problem).decide()
+                : act.blocked("the DCS is unreachable", Actions.SOON);
+    }
+
+    /// Whatever the phase is, a server accepts writes only under the lease and its guard.
+    private @Nullable Decision fence() {
+        boolean mine = view.leader().isHeldBy(d.me());
+        if (d.seen.lease() != null && !mine) {
+            return d.coordinate(Rule.LEASE_GONE, new CoordinationStep.Abandon());
+        }
+        if (!d.seen.isWritable() || d.paused()) {
+            return null;
+        }
+        if (d.seen.lease() != null) {
+            return d.seen.task() instanceof TaskView.Running ? null : LeaderRules.guarded(d);
+        }
+        if (mine && d.notYet(Rule.UPGRADE_ACQUIRES)) {
+            return act.acquire();
+        }
+        return d.entitledFor().compareTo(LeaseMargins.stop(d.effectiveTtl())) <= 0
+                        && d.notYet(Rule.FENCE_WITHOUT_LEASE)
+                ? Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE)
+                : null;
+    }
+
+    /// In a pause an operator may start a server by hand, which would outdate the shutdown
+    /// checkpoint.
+    private @Nullable Decision abandon() {
+        UpgradeRecord record = upgrade.record();
+        if (record == null || !record.phase().isTentative()) {
+            return null;
+        }
+        MemberName leader = record.plan().leader();
+        // Until it has reported its shutdown, the primary may still run under a lease whose key has
+        // vanished.
+        boolean mayRun =
+                record.phase() == Phase.STOPPING
+                        && !d.me().equals(leader)
+                        && view.isLeaderless()
+                        && !act.isUnledForTtl();
+        if (!view.leader().isHeldBy(leader) && !mayRun) {
+            return act.abandon(record, leader + " has lost the leader lease");
+        }
+        return d.paused() ? act.abandon(record, "the cluster was paused") : null;
+    }
+
+    /// A pause disarms the lease guard, and an agent that is stopped then leaves its server
+    /// running. That is recorded for as long as a takeover is possible.
+    private @Nullable Decision trackFencing(boolean leads) {
+        UpgradeRecord record = upgrade.record();
+        if (record == null || record.newId() == null || record.unfenced() == d.paused()) {
+            return null;
+        }
+        boolean matters =
+                !record.phase().isFinal()
+                        || upgrade.suspendsFailover()
+                        || act.local().systemId() == null;
+        return (d.paused() ? matters : leads)
+                ? act.write(
+                        Rule.UPGRADE_REPORTS,
+                        record.unfenced(d.paused()),
+                        d.paused() ? "that fencing is paused" : "that the primary is fenced")
+                : null;
+    }
+
+    /// Waits for the running step, and cancels a long one that a rollback has overtaken.
+    private @Nullable Decision superviseStep() {
+        UpgradeView.Run run = upgrade.running();
+        if (run == null) {
+            return null;
+        }
+        UpgradeTask task = run.step().task();
+        boolean overtaken =
+                switch (task) {
+                    case PREPARE, CONVERT, LINK, ANNOUNCE, ANALYZE ->
+                            !UpgradeState.phaseOf(run.step().record())
+                                    .equals(d.memory.upgrade.phase());
+                    default -> false;
+                };
+        return overtaken && !run.cancelled()
+                ? d.said(new Decision.CancelStep(Rule.UPGRADE_CANCELS), task.title())
+                : Actions.again(d.loopWait());
+    }
+
+    /// Handles the files of an upgrade that the record does not describe.
+    private @Nullable Decision leftover() {
+        UpgradeRecord record = upgrade.record();
+        if (upgrade.orphaned()) {
+            return act.run(UpgradeTask.FORGET);
+        }
+        if (!upgrade.isLeftOver()) {
+            return null;
+        }
+        if (act.stage() == Stage.PREPARED || upgrade.isUndone()) {
+            return undo();
+        }
+        return act.stage() == Stage.JOINED
+                        && record != null
+                        && record.plan().oldId().equals(act.local().systemId())
+                ? act.run(UpgradeTask.CLEAN_UP)
+                : null;
+    }
+
+    private Decision undo() {
+        return act.run(
+                act.local().work() != null && act.stage().isUnchanged()
+                        ? UpgradeTask.DISCARD
+                        : UpgradeTask.RESTORE);
+    }
+
+    private Decision phase() {
+        UpgradeRecord record = upgrade.record();
+        String error = act.local().error();
+        if (record == null || upgrade.isLeftOver() || error != null) {
+            return d.first(
+                    act::giveUpKey,
+                    () ->
+                            act.blocked(
+                                    Objects.requireNonNullElse(
+                                            error,
+                                            "the DCS has no record of this member's upgrade, so its data may be outdated"),
+                                    Actions.SOON));
+        }
+        if (act.stage() == Stage.LEAVING
+                || act.stage() == Stage.RESTORING
+                || record.phase() == Phase.ROLLED_BACK) {
+            return rolledBack(record);
+        }
+        boolean held =
+                record.phase() == Phase.UPGRADED
+                        && act.stage() == Stage.PARKED
+                        && d.me().equals(record.plan().held());
+        if (d.paused() && !(held && !view.isLeaderless())) {
+            return act.paused();
+        }
+        StandbyRules standby = new StandbyRules(d, act, record);
+        TakeoverRules takeover = new TakeoverRules(d, act, record);
+        boolean leads = d.me().equals(record.plan().leader());
+        return switch (record.phase()) {
+            case STOPPING, CONVERTING ->
+                    leads ? new ConversionRules(d, act, record).decide() : standby.awaitLeader();
+            case OPENING -> leads ? takeover.open() : standby.awaitLeader();
+            case UPGRADED, FINISHED -> standby.join();
+            case REVERTING, RESUMING -> takeover.decide();
+            case PREPARING, ROLLED_BACK -> act.await("the leader");
+        };
+    }
+
+    /// Upgraded data stays in place until there is a primary to clone. A member that will have the
+    /// old data keeps its lease.
+    private Decision rolledBack(UpgradeRecord record) {
+        boolean losesData = !record.isLossless() && upgrade.hasNewVersion();
+        return d.first(
+                () ->
+                        losesData || act.failure(UpgradeTask.RESTORE) != null
+                                ? act.giveUpKey()
+                                : null,
+                () ->
+                        losesData && act.stage().isWhole()
+                                ? d.firstIfAny(
+                                        () -> act.stop(Rule.UPGRADE_STOPS, Actions.STOP),
+                                        () -> d.paused() ? act.paused() : null,
+                                        () ->
+                                                act.hasPrimary() || hasOldData()
+                                                        ? null
+                                                        : act.await(
+                                                                "a primary with the old version"))
+                                : null,
+                this::undo);
+    }
+
+    private boolean hasOldData() {
+        LocalState.Work work = act.local().work();
+        return work != null && !work.hasConsumedOldData();
+    }
+}

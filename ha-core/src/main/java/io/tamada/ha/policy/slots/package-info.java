@@ -1,5 +1,0 @@
-/// Replication slots.
-@NullMarked
-package io.tamada.ha.policy.slots;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,103 @@
+package io.tamada.ha.policy.state;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Revision;
+import io.tamada.ha.policy.Observed;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import org.jspecify.annotations.Nullable;
+
+/// This member's part in a leader race.
+///
+/// @param sinceNanos when the current race began; null while there is a leader
+/// @param generation the lease whose end stopped the WAL receiver, which makes the position final
+/// @param wonRequest the request under which the lease was requested, until it is cleared
+/// @param wonAfter what the DCS showed when the race was decided, until the lease is verified
+/// @param noRaceUntilNanos until when this member stays out, after a failed promotion; 0 for never
+/// @param gaveWayNanos when it last gave up a stalled promotion
+/// @param abandoned the WAL that its last request for the lease gave up; null for none
+public record ElectionState(
+        @Nullable Long sinceNanos,
+        @Nullable String generation,
+        @Nullable Revision wonRequest,
+        @Nullable LeaderTraces wonAfter,
+        long noRaceUntilNanos,
+        @Nullable Long gaveWayNanos,
+        @Nullable AbandonedWal abandoned) {
+
+    public static final ElectionState NONE =
+            new ElectionState(null, null, null, null, 0, null, null);
+
+    public boolean staysOutAt(long now) {
+        return now < noRaceUntilNanos;
+    }
+
+    public ElectionState beginCycle(Observed seen) {
+        ElectionState next = this;
+        if (seen.postgres() instanceof LocalPostgres.Primary) {
+            next = next.positionIsFinal(null);
+        }
+        if (!seen.viewOrEmpty().isLeaderless()) {
+            next = next.racesSince(null);
+        }
+        return seen.lease() == null ? next.winsAfter(null) : next;
+    }
+
+    public ElectionState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
+        return task instanceof PostgresTask.Promote
+                        && result instanceof TaskResult.Failed(_, boolean retry)
+                        && !retry
+                ? staysOut(seen, true)
+                : this;
+    }
+
+    public ElectionState racesSince(@Nullable Long nanos) {
+        return new ElectionState(
+                nanos, generation, wonRequest, wonAfter, noRaceUntilNanos, gaveWayNanos, abandoned);
+    }
+
+    public ElectionState positionIsFinal(@Nullable String after) {
+        return new ElectionState(
+                sinceNanos, after, wonRequest, wonAfter, noRaceUntilNanos, gaveWayNanos, abandoned);
+    }
+
+    public ElectionState winsUnder(@Nullable Revision request) {
+        return new ElectionState(
+                sinceNanos,
+                generation,
+                request,
+                wonAfter,
+                noRaceUntilNanos,
+                gaveWayNanos,
+                abandoned);
+    }
+
+    public ElectionState winsAfter(@Nullable LeaderTraces traces) {
+        return new ElectionState(
+                sinceNanos,
+                generation,
+                wonRequest,
+                traces,
+                noRaceUntilNanos,
+                gaveWayNanos,
+                abandoned);
+    }
+
+    public ElectionState abandons(@Nullable AbandonedWal wal) {
+        return new ElectionState(
+                sinceNanos, generation, wonRequest, wonAfter, noRaceUntilNanos, gaveWayNanos, wal);
+    }
+
+    /// Begins or cancels a back-off of one ttl.
+    public ElectionState staysOut(Observed seen, boolean out) {
+        long until = out ? seen.now() + seen.ttl().toNanos() : 0;
+        return new ElectionState(
+                sinceNanos, generation, wonRequest, wonAfter, until, gaveWayNanos, abandoned);
+    }
+
+    public ElectionState givesWay(Observed seen) {
+        return new ElectionState(
+                        sinceNanos, generation, wonRequest, wonAfter, 0, seen.now(), abandoned)
+                .staysOut(seen, true);
+    }
+}

@@ -1,0 +1,42 @@
+package io.tamada.ha.policy.state;
+
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.Revision;
+import io.tamada.ha.policy.Observed;
+import io.tamada.ha.policy.Rule;
+import org.jspecify.annotations.Nullable;
+
+/// What the leader knows about the failsafe list in the DCS. It is dropped when the DCS is
+/// reachable and the lease is not held.
+///
+/// @param listIsOurs whether this leader wrote the list under its lease
+/// @param listInDoubt the union of the lists that were sent since the last applied write
+/// @param listWhenAsked the revision under which a new lease was requested, until it is verified
+public record FailsafeListState(
+        boolean listIsOurs, @Nullable FailsafeList listInDoubt, @Nullable Revision listWhenAsked) {
+
+    public static final FailsafeListState NONE = new FailsafeListState(false, null, null);
+
+    public FailsafeListState update(Observed seen) {
+        if (seen.lease() == null) {
+            return NONE;
+        }
+        return seen.applied(Rule.PUBLISH_FAILSAFE) ? new FailsafeListState(true, null, null) : this;
+    }
+
+    /// A list may be in effect from the moment it is sent. Its write's result comes too late to
+    /// note that: after a timeout there is no view from which the list could be computed again.
+    public FailsafeListState sends(FailsafeList list) {
+        FailsafeList doubt = listInDoubt == null ? list : listInDoubt.or(list);
+        return new FailsafeListState(listIsOurs, doubt, listWhenAsked);
+    }
+
+    public FailsafeListState asksUnder(@Nullable Revision list) {
+        return new FailsafeListState(listIsOurs, listInDoubt, list);
+    }
+
+    /// The leader must write the list again before it relies on it.
+    public FailsafeListState disowns() {
+        return new FailsafeListState(false, listInDoubt, listWhenAsked);
+    }
+}

@@ -1,0 +1,127 @@
+package io.tamada.ha.policy.state;
+
+import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.policy.Observed;
+import io.tamada.ha.policy.StoreAnswer;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What a `WriteAuthority` depends on, besides the lease itself.
+///
+/// @param trustedNanos when this member last won or held a lease that needs no verification; null
+///   if another member has led since
+/// @param doubtedNanos since when it has held a key that it did not win, until that is verified
+/// @param consentUntilNanos when failsafe consent for this member expires; 0 for none
+/// @param askedNanos when consent or votes were last requested; their validity starts then
+/// @param graceUntilNanos until when all other members wait if the key disappears; 0 for never
+public record LeaseState(
+        @Nullable Long trustedNanos,
+        @Nullable Long doubtedNanos,
+        long consentUntilNanos,
+        long askedNanos,
+        long graceUntilNanos) {
+
+    public static final LeaseState NONE = new LeaseState(null, null, 0, 0, 0);
+
+    public boolean isDoubted() {
+        return doubtedNanos != null;
+    }
+
+    /// Ends consent when the DCS contradicts it or grants a longer lease. Consent outlives the
+    /// lease under which it was requested. It also survives a DCS that is back but has granted no
+    /// new lease, because the DCS may fail again first.
+    public LeaseState beginCycle(Observed seen) {
+        if (!seen.isWritable()) {
+            return primaryIsGone();
+        }
+        HeldLease lease = seen.lease();
+        boolean ended =
+                seen.store() instanceof StoreAnswer.Seen(ClusterView view)
+                        && (seen.anotherLeads(view)
+                                || (lease != null && lease.edgeNanos() - consentUntilNanos >= 0));
+        return ended || seen.leaseRefused() ? lasts(0, graceUntilNanos) : this;
+    }
+
+    /// @param stays false if this member is stepping down
+    public LeaseState update(Observed seen, ClusterView view, boolean stays) {
+        LeaseState next = lasts(consentUntilNanos, grace(seen, view, stays));
+        if (seen.anotherLeads(view)) {
+            return next.verified(null, null);
+        }
+        boolean stillLeads =
+                seen.postgres() instanceof LocalPostgres.Primary && trustedNanos != null;
+        return !isDoubted() && (seen.lease() != null || stillLeads) ? next.trust(seen) : next;
+    }
+
+    /// Returns until when this primary may keep running if its key disappears; 0 for never.
+    private long grace(Observed seen, ClusterView view, boolean stays) {
+        long until = graceUntilNanos;
+        HeldLease lease = seen.lease();
+
+        if (lease != null && view.leader().isHeldBy(seen.name())) {
+            until =
+                    Heartbeat.isPublished(seen) && allOthersWait(seen, view) && stays
+                            ? lease.edgeNanos()
+                            : 0;
+        } else if (lease == null && (seen.anotherLeads(view) || !stays)) {
+            until = 0;
+        }
+        return seen.postgres().mayAcceptWrites() && until - seen.now() > 0 ? until : 0;
+    }
+
+    /// Patroni and earlier releases acquire a free key immediately.
+    private static boolean allOthersWait(Observed seen, ClusterView view) {
+        return Stream.concat(
+                        view.members().keySet().stream(),
+                        view.failsafe().value().members().keySet().stream())
+                .filter(name -> !name.equals(seen.name()))
+                .map(view::member)
+                .allMatch(member -> member != null && member.waitsForLease());
+    }
+
+    /// This member is about to acquire the key without an election. Only a server that has accepted
+    /// writes throughout keeps its trust. For any other, the key may come from a request that timed
+    /// out, and that the DCS applied after another member had led.
+    public LeaseState takes(Observed seen) {
+        return !seen.postgres().mayAcceptWrites()
+                        || trustedNanos == null
+                        || seen.hasElapsed(trustedNanos, seen.ttl())
+                ? verified(null, seen.now())
+                : this;
+    }
+
+    /// The lease has been verified against the other members.
+    public LeaseState trust(Observed seen) {
+        return verified(seen.now(), null);
+    }
+
+    public LeaseState asks(Observed seen) {
+        long now = seen.now();
+        return new LeaseState(trustedNanos, doubtedNanos, consentUntilNanos, now, graceUntilNanos);
+    }
+
+    public LeaseState consented(Observed seen, Duration duration) {
+        return lasts(askedNanos + duration.minus(seen.watchdogMargin()).toNanos(), graceUntilNanos);
+    }
+
+    public LeaseState releases() {
+        return lasts(consentUntilNanos, 0);
+    }
+
+    /// Consent and grace applied to a primary, which is no longer running. Their end must not keep
+    /// shortening the timeouts of its requests.
+    public LeaseState primaryIsGone() {
+        return lasts(0, 0);
+    }
+
+    private LeaseState verified(@Nullable Long trusted, @Nullable Long doubted) {
+        return new LeaseState(trusted, doubted, consentUntilNanos, askedNanos, graceUntilNanos);
+    }
+
+    private LeaseState lasts(long consent, long grace) {
+        return new LeaseState(trustedNanos, doubtedNanos, consent, askedNanos, grace);
+    }
+}

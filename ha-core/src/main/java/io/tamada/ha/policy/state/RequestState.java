@@ -1,0 +1,91 @@
+package io.tamada.ha.policy.state;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Revision;
+import io.tamada.ha.model.ScheduledRestart;
+import io.tamada.ha.policy.Observed;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import org.jspecify.annotations.Nullable;
+
+/// What is left to do for operators' requests.
+///
+/// @param syncDutyReleasedAtNanos when this standby asked to leave the synchronous standbys, in
+///   order to stop
+/// @param abandonedStop why the stop for a switchover was aborted, until that request is cleared
+/// @param pending the switchover or failover request in the DCS
+/// @param restartTurn this member's claim to a restart that no operator has requested
+public record RequestState(
+        @Nullable ScheduledRestart scheduledRestart,
+        @Nullable Long syncDutyReleasedAtNanos,
+        @Nullable String abandonedStop,
+        @Nullable Pending pending,
+        @Nullable RestartTurn restartTurn) {
+
+    public static final RequestState NONE = new RequestState(null, null, null, null, null);
+
+    /// @param sinceNanos when this member first saw it
+    /// @param mark set while the leader waits for the standbys' replay
+    public record Pending(Revision request, long sinceNanos, @Nullable Mark mark) {}
+
+    /// The end of the leader's WAL at one time.
+    public record Mark(Lsn position, long atNanos) {}
+
+    public RequestState update(Observed seen, ClusterView view) {
+        RequestState next = claims(restartTurn == null ? null : restartTurn.next(seen));
+        Revision request = view.failover() == null ? null : view.failover().revision();
+        return pending != null && pending.request.equals(request)
+                ? next
+                : next.pends(request == null ? null : new Pending(request, seen.now(), null));
+    }
+
+    public RequestState pends(@Nullable Pending pending) {
+        return new RequestState(
+                scheduledRestart, syncDutyReleasedAtNanos, abandonedStop, pending, restartTurn);
+    }
+
+    /// Restores a scheduled restart that the previous agent run published.
+    public RequestState restore(Observed seen, ClusterView view) {
+        MemberStatus published = view.member(seen.name());
+        return published != null && scheduledRestart == null
+                ? schedule(published.scheduledRestart())
+                : this;
+    }
+
+    public RequestState schedule(@Nullable ScheduledRestart restart) {
+        return new RequestState(
+                restart, syncDutyReleasedAtNanos, abandonedStop, pending, restartTurn);
+    }
+
+    public RequestState releasesSyncDuty(Observed seen, boolean releases) {
+        Long since = seen.since(syncDutyReleasedAtNanos, releases);
+        return new RequestState(scheduledRestart, since, abandonedStop, pending, restartTurn);
+    }
+
+    public RequestState claims(@Nullable RestartTurn turn) {
+        return new RequestState(
+                scheduledRestart, syncDutyReleasedAtNanos, abandonedStop, pending, turn);
+    }
+
+    public RequestState stopAbandoned(@Nullable String why) {
+        return new RequestState(
+                scheduledRestart, syncDutyReleasedAtNanos, why, pending, restartTurn);
+    }
+
+    public RequestState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
+        if (StartState.isStart(task)) {
+            return releasesSyncDuty(seen, false);
+        }
+        return task instanceof PostgresTask.Stop
+                ? stopAbandoned(
+                        result instanceof TaskResult.Failed f && !f.retry() ? f.problem() : null)
+                : this;
+    }
+
+    /// Whether this member has claimed a restart that has not begun.
+    public boolean awaitsRestartTurn() {
+        return restartTurn != null && !restartTurn.used();
+    }
+}

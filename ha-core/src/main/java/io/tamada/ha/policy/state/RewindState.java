@@ -1,0 +1,114 @@
+package io.tamada.ha.policy.state;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.policy.Observed;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import org.jspecify.annotations.Nullable;
+
+/// What is known about whether the local data can follow the leader.
+public sealed interface RewindState {
+
+    /// There is no sign of divergence.
+    record Unsuspected() implements RewindState {}
+
+    /// The data must be compared with the leader.
+    record Check() implements RewindState {}
+
+    /// The data has diverged.
+    record Needed(String reason, boolean rewindable) implements RewindState {}
+
+    /// The data was compared and can follow the leader.
+    record NotNeeded() implements RewindState {}
+
+    /// `pg_rewind` succeeded.
+    record Rewound() implements RewindState {}
+
+    /// `pg_rewind` failed permanently.
+    record Failed(String problem) implements RewindState {}
+
+    /// Whether a comparison or a rewind is required before streaming.
+    default boolean isPending() {
+        return this instanceof Check || this instanceof Needed;
+    }
+
+    /// Whether the data is not known to be able to follow, also after a failed rewind.
+    default boolean isOpen() {
+        return isPending() || this instanceof Failed;
+    }
+
+    /// Whether the data is on another branch with the same timeline number as the cluster. A
+    /// comparison of timeline numbers and positions cannot detect this.
+    default boolean isForGood() {
+        return this instanceof Needed(_, boolean rewindable) && !rewindable;
+    }
+
+    /// Returns why the data cannot follow the leader; null if it is not known to have diverged.
+    default @Nullable String divergence() {
+        return this instanceof Needed needed
+                ? needed.reason()
+                : this instanceof Failed failed ? failed.problem() : null;
+    }
+
+    default boolean wasExecuted() {
+        return this instanceof Rewound || this instanceof Failed;
+    }
+
+    /// The data may have WAL that the next leader lacks.
+    default RewindState suspect() {
+        return new Check();
+    }
+
+    /// The data is new, or is that of the next leader.
+    default RewindState trust() {
+        return new Unsuspected();
+    }
+
+    /// Forgets a rewind once the standby streams, and everything after a pause, in which the
+    /// operator may have replaced the data.
+    default RewindState beginCycle(Observed seen, boolean wasPaused) {
+        boolean streams = seen.postgres() instanceof LocalPostgres.Standby s && s.isStreaming();
+        return (streams && wasExecuted()) || (wasPaused && !seen.paused()) ? trust() : this;
+    }
+
+    /// The next primary may continue the history that the last one had abandoned.
+    default RewindState update(ClusterView view, @Nullable ClusterView before) {
+        return divergence() != null
+                        && !isForGood()
+                        && before != null
+                        && view.timeline() > before.timeline()
+                        && !view.isLeaderless()
+                ? suspect()
+                : this;
+    }
+
+    default RewindState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
+        // A running standby shows the end of its WAL more exactly than its files did.
+        boolean started =
+                task instanceof PostgresTask.StartStandby
+                        && result.succeeded()
+                        && this instanceof Needed(_, boolean rewindable)
+                        && rewindable;
+        if (started || task instanceof PostgresTask.CrashRecovery) {
+            return suspect();
+        }
+        if (StartState.isCopy(task) && !keptData(seen, result)) {
+            return trust();
+        }
+        if (!(task instanceof PostgresTask.Rewind)) {
+            return this;
+        }
+        if (result.succeeded()) {
+            return new Rewound();
+        }
+        return result instanceof TaskResult.Failed(String problem, boolean retry) && !retry
+                ? new Failed(problem)
+                : this;
+    }
+
+    /// Whether a copy was refused, so that the old data and its known state remain.
+    static boolean keptData(Observed seen, TaskResult copy) {
+        return !copy.succeeded() && !(seen.postgres() instanceof LocalPostgres.NoData);
+    }
+}

@@ -1,0 +1,119 @@
+package io.tamada.ha.policy.state;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.policy.Observed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Finds the synchronous standbys that keep commits waiting while another standby has their WAL.
+///
+/// Any progress restarts the timeout, and the other standby must have reached the primary's
+/// position. A standby that is only slow, or no slower than the others, is therefore not replaced.
+///
+/// @param waits the synchronous standbys for which the timeout runs
+/// @param replaced the standbys that come last; `sinceNanos` is when each was last seen behind
+public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replaced) {
+    static final Stalls NONE = new Stalls(Map.of(), Map.of());
+
+    /// How long a replaced standby must have caught up before its priority or site brings it back.
+    private static final Duration HOLD_DOWN = Duration.ofSeconds(30);
+
+    /// @param acknowledged the position at which the standby has stopped
+    /// @param needed the primary's position when the wait began
+    public record Stall(Lsn acknowledged, Lsn needed, long sinceNanos) {}
+
+    /// @param givenUp the standbys whose timeout has run out, and whose place another takes
+    public record Update(Stalls next, List<MemberName> givenUp) {}
+
+    /// The groups in which standbys are chosen, first to last.
+    public enum Standing {
+        SOUND,
+        RECOVERING,
+        STALLED
+    }
+
+    public Standing standing(StandbyRow row) {
+        Stall stall = replaced.get(row.name());
+        return stall == null
+                ? Standing.SOUND
+                : row.position().isBefore(stall.needed) ? Standing.STALLED : Standing.RECOVERING;
+    }
+
+    /// Puts the replaced standbys last. One that has caught up is not held down in favor of members
+    /// that may not be promoted.
+    public List<StandbyRow> ordered(List<StandbyRow> rows) {
+        boolean holdDown =
+                rows.stream().anyMatch(row -> standing(row) == Standing.SOUND && row.mayLead());
+        return rows.stream()
+                .sorted(
+                        Comparator.comparing((StandbyRow row) -> standing(row) == Standing.STALLED)
+                                .thenComparing(
+                                        row -> holdDown && standing(row) == Standing.RECOVERING))
+                .toList();
+    }
+
+    /// Returns the state after this observation.
+    ///
+    /// @param rows the eligible standbys
+    public Update seeing(Observed seen, Lsn primary, List<StandbyRow> rows) {
+        Duration timeout = seen.settings().synchronousStandbyTimeout();
+        if (timeout.isZero()) {
+            return new Update(NONE, List.of());
+        }
+        long now = seen.now();
+        List<MemberName> givenUp = new ArrayList<>();
+        Map<MemberName, Stall> waiting = new HashMap<>();
+        Map<MemberName, Stall> last = new HashMap<>(replaced);
+        last.values()
+                .removeIf(stall ->
+                        seen.hasElapsed(stall.sinceNanos, HOLD_DOWN)
+                                || primary.isBefore(stall.needed));
+        for (StandbyRow row : rows) {
+            if (standing(row) == Standing.STALLED) {
+                last.computeIfPresent(
+                        row.name(), (_, stall) -> new Stall(row.position(), stall.needed, now));
+            } else if (row.isSynchronous()) {
+                last.remove(row.name());
+            }
+        }
+        // During a replacement commits wait for both standbys, and either may be the one that
+        // stays.
+        boolean replacing =
+                rows.stream().filter(row -> row.syncState().equals("sync")).count()
+                        > seen.settings().replication().wanted();
+        List<StandbyRow> spares =
+                rows.stream().filter(row -> replacing || !row.isSynchronous()).toList();
+        for (StandbyRow row : rows) {
+            if (!row.isSynchronous()
+                    || !(replacing ? standing(row) != Standing.STALLED : seen.commitsWait())
+                    || spares.stream()
+                            .noneMatch(spare -> spare.position().isAfter(row.position()))) {
+                continue;
+            }
+            Stall before = waits.get(row.name());
+            Stall stall =
+                    before != null && before.acknowledged.equals(row.position())
+                            ? before
+                            : new Stall(row.position(), primary, now);
+            waiting.put(row.name(), stall);
+            if (seen.hasElapsed(stall.sinceNanos, timeout)
+                    && spares.stream()
+                            .anyMatch(spare -> !spare.position().isBefore(stall.needed))) {
+                givenUp.add(row.name());
+                Stream.concat(Stream.of(row), spares.stream())
+                        .filter(behind -> behind.position().isBefore(stall.needed))
+                        .forEach(behind ->
+                                last.put(
+                                        behind.name(),
+                                        new Stall(behind.position(), stall.needed, now)));
+            }
+        }
+        return new Update(new Stalls(Map.copyOf(waiting), Map.copyOf(last)), givenUp);
+    }
+}

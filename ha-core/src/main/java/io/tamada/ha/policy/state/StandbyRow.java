@@ -1,0 +1,20 @@
+package io.tamada.ha.policy.state;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Tags;
+import org.jspecify.annotations.Nullable;
+
+/// A standby as a row of `pg_stat_replication` and its member key show it.
+public record StandbyRow(
+        MemberName name,
+        Tags tags,
+        boolean mayLead,
+        @Nullable String site,
+        String syncState,
+        Lsn position) {
+
+    boolean isSynchronous() {
+        return syncState.equals("sync") || syncState.equals("quorum");
+    }
+}

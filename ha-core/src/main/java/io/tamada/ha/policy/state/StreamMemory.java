@@ -1,0 +1,106 @@
+package io.tamada.ha.policy.state;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Observed;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Whether a standby receives WAL, and the repairs attempted.
+///
+/// @param position its position at the last probe
+/// @param starvedSinceNanos since when it has received no WAL although it should; null while WAL
+///   arrives
+/// @param repairedNanos when that started, or when a repair was last attempted
+/// @param bypassUntilNanos if set, the standby streams from the leader instead of its
+///   `replicatefrom` member, at least until this time
+/// @param respite set while a new stream has brought no WAL, and has yet to last
+public record StreamMemory(
+        Lsn position,
+        @Nullable Long starvedSinceNanos,
+        long repairedNanos,
+        @Nullable Long bypassUntilNanos,
+        @Nullable Respite respite) {
+
+    public static final StreamMemory NONE = new StreamMemory(Lsn.ZERO, null, 0, null, null);
+
+    /// A diverged standby is `streaming` in each attempt, while it receives its last WAL segment
+    /// again. That takes 13 s for 16 MB at 10 Mbit/s.
+    private static final Duration STREAM_MIN = Duration.ofSeconds(15);
+
+    /// @param starvedSinceNanos takes effect again if the stream ends
+    /// @param beganNanos when the stream was first seen
+    public record Respite(long starvedSinceNanos, long beganNanos) {}
+
+    /// Returns the effective tags. They show the leader whether it must keep a slot for the member.
+    public Tags inForce(Tags configured) {
+        if (bypassUntilNanos == null) {
+            return configured;
+        }
+        Map<String, Object> tags = new LinkedHashMap<>(configured.all());
+        tags.remove("replicatefrom");
+        return new Tags(tags);
+    }
+
+    StreamMemory with(@Nullable Long starvedSince, @Nullable Respite next) {
+        return new StreamMemory(position, starvedSince, repairedNanos, bypassUntilNanos, next);
+    }
+
+    public StreamMemory repaired(long now) {
+        return new StreamMemory(position, starvedSinceNanos, now, bypassUntilNanos, respite);
+    }
+
+    public StreamMemory bypassing(@Nullable Long until) {
+        return new StreamMemory(position, starvedSinceNanos, repairedNanos, until, respite);
+    }
+
+    StreamMemory next(Observed seen) {
+
+        if (!(seen.postgres() instanceof LocalPostgres.Standby standby)) {
+            return NONE.bypassing(bypassUntilNanos);
+        }
+        boolean still = standby.position().equals(position);
+        boolean starved = still && expectsWal(seen, standby);
+        Long starvedSince = starvedSinceNanos;
+
+        if (starved && starvedSince != null) {
+            return this;
+        }
+        if (starved && respite != null && !standby.isStreaming()) {
+            return with(respite.starvedSinceNanos(), null);
+        }
+        if (still && !starved && standby.isStreaming()) {
+            if (starvedSince != null) {
+                return with(null, new Respite(starvedSince, seen.now()));
+            }
+            if (respite != null && !seen.hasElapsed(respite.beganNanos(), STREAM_MIN)) {
+                return this;
+            }
+        }
+        Long since = seen.since(null, starved);
+        return new StreamMemory(standby.position(), since, seen.now(), bypassUntilNanos, null);
+    }
+
+    private static boolean expectsWal(Observed seen, LocalPostgres.Standby standby) {
+        ClusterView view = seen.viewOrEmpty();
+        boolean leads = seen.lease() != null;
+        boolean hasSource =
+                switch (standby.upstream()) {
+                    case Upstream.Member _ -> !leads;
+                    case Upstream.Remote(StandbyCluster remote) -> remote.host() != null;
+                    case null, default -> seen.anotherLeads(view);
+                };
+        boolean behind =
+                seen.anotherLeads(view) && view.status().optime().isAfter(standby.position());
+        return hasSource
+                && !seen.me().tags().noStream()
+                && !seen.health().replayDelayed()
+                && (!standby.isStreaming() || behind);
+    }
+}

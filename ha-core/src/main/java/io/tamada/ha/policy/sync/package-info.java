@@ -1,5 +1,0 @@
-/// Synchronous and quorum replication.
-@NullMarked
-package io.tamada.ha.policy.sync;
-
-import org.jspecify.annotations.NullMarked;
