@@ -7,6 +7,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -15,11 +16,14 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.internal.LeaseKeeper;
 import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Observation;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -173,6 +177,8 @@ class ArchitectureTest {
     private static final String AGENT = "io.tamada.ha.HaAgent";
 
     private static final String CORE = "io.tamada.ha";
+
+    private static final String POLICY = CORE + ".policy";
 
     private static final Map<SourceTree.Module, JavaClasses> CODE = new LinkedHashMap<>();
 
@@ -349,6 +355,55 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
+    @Test
+    void theLayersOfThePolicyUseOnlyThoseBelowThem() {
+        noClasses()
+                .that()
+                .resideInAPackage(POLICY + ".state")
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage(POLICY + ".questions..", POLICY + ".rules..")
+                                .or(type(Memory.class))
+                                .or(type(Observation.class)))
+                .check(core());
+        noClasses()
+                .that()
+                .resideInAnyPackage(POLICY + ".state", POLICY + ".questions..")
+                .should()
+                .dependOnClassesThat(
+                        resideInAPackage(POLICY + ".rules..").or(type(Memory.Draft.class)))
+                .check(core());
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(POLICY + ".rules..")
+                .and()
+                .haveNameNotMatching(".*\\.(HaPolicy|PolicyStateUpdater)(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(POLICY + ".rules..")
+                .check(core());
+    }
+
+    /// Each file can then be understood from the files below it.
+    @Test
+    void theFilesOfThePolicyFormNoCycle() {
+        SliceAssignment files =
+                new SliceAssignment() {
+                    @Override
+                    public SliceIdentifier getIdentifierOf(JavaClass type) {
+                        return type.getName().startsWith(POLICY + ".")
+                                ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
+                                : SliceIdentifier.ignore();
+                    }
+
+                    @Override
+                    public String getDescription() {
+                        return "the files of the policy";
+                    }
+                };
+        slices().assignedFrom(files).should().beFreeOfCycles().check(core());
+    }
+
     /// Rules call the transitions of a state; none builds one.
     @Test
     void eachPartOfThePolicysMemoryIsBuiltOnlyByItsOwnType() {
@@ -392,7 +447,7 @@ class ArchitectureTest {
                         .as("clocks, threads, files, networks, processes, loggers or chance");
         noClasses()
                 .that()
-                .resideInAPackage(CORE + ".policy..")
+                .resideInAPackage(POLICY + "..")
                 .should()
                 .dependOnClassesThat(effects)
                 .orShould()
