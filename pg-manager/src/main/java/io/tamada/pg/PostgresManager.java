@@ -173,6 +173,9 @@ public final class PostgresManager implements PostgresControl {
     private volatile ServerSettings current;
     private volatile ServerSettings local;
 
+    /// What the server itself has answered to the last probe.
+    private volatile LocalPostgres answer = new LocalPostgres.NoData(null);
+
     private volatile boolean isPrimary;
     private volatile boolean copied;
     private volatile boolean refusesQueries;
@@ -414,6 +417,7 @@ public final class PostgresManager implements PostgresControl {
         Consumer<LocalPostgres> probed = callbacks.probeBegins();
 
         LocalPostgres asked = look.look(now, by);
+        answer = asked;
         LocalPostgres.Standby byFiles =
                 asked instanceof LocalPostgres.Starting ? closed.look(now) : null;
         refusesQueries = byFiles != null;
@@ -424,9 +428,6 @@ public final class PostgresManager implements PostgresControl {
         if (seen instanceof LocalPostgres.Primary
                 || (seen instanceof LocalPostgres.Standby s && s.isStreaming())) {
             memory.taskProblems.backInService();
-        }
-        if (asked.running() != null) {
-            tasks.seenReady(now);
         }
         origin.refresh(now.data);
         lastUpstream.readOnce(now);
@@ -450,7 +451,6 @@ public final class PostgresManager implements PostgresControl {
         }
         health.update(seen);
         standbys.update(seen, memory.ordered.cluster());
-        synchronousNames.update(now, asked);
         readBack.update(now, asked);
         redo = asked.running() == null ? null : look.redo();
         walShortage = WalSpace.shortage(now, asked, redo);
@@ -462,17 +462,27 @@ public final class PostgresManager implements PostgresControl {
                 this::owner,
                 () -> now.data.walDirectory().toFile().getUsableSpace(),
                 time.nanos());
-        delivery.update(now, seen);
-        divergedWal.update(now, promotions);
         archiveSupply.update(now, asked);
+        archive.update(now, seen, dataFacts.history(), memory.ordered.cluster());
+        return seen;
+    }
+
+    @Override
+    public void maintain(LocalPostgres seen) {
+        PostgresInstance now = instance;
+        LocalPostgres asked = answer;
+        if (asked.running() != null) {
+            tasks.seenReady(now);
+        }
+        synchronousNames.update(now, asked);
+        delivery.update(now, seen);
+        divergedWal.update(now, dataFacts.lineage());
         // Nothing would copy a slot again during a pause.
         if (!memory.ordered.cluster().paused()) {
             slotProof.update(now, asked);
         }
         archiveRequests.update(now, seen);
         promotionArchive.update(now, seen);
-        archive.update(now, seen, dataFacts.history(), memory.ordered.cluster());
-        return seen;
     }
 
     /// Returns the permanent slots while a bootstrap restores data that an agent has managed.

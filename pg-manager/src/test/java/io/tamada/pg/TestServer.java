@@ -182,7 +182,9 @@ public final class TestServer implements AutoCloseable {
 
     public LocalPostgres look() {
         try {
-            return manager.look(soon());
+            LocalPostgres seen = manager.look(soon());
+            manager.maintain(seen);
+            return seen;
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

@@ -23,8 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// as results, not thrown.
 public interface PostgresControl extends AutoCloseable {
 
-    /// Probes the server. This costs one short query if the server is running.
+    /// Probes the server. This costs one short query if the server is running, and changes nothing.
     LocalPostgres look(Deadline by) throws InterruptedException;
+
+    /// Starts the upkeep that the last [#look] calls for, such as archiving WAL that a former
+    /// primary has left. Called after each look, with its result. Returns immediately.
+    default void maintain(LocalPostgres seen) {}
 
     /// Returns the running server of an earlier [#look] with its current WAL positions. May be
     /// called from any thread at any time. Without it, a member whose HA loop is blocked reports

@@ -157,6 +157,7 @@ final class Observer {
                                         : Timelines.ofCluster(view, settings));
             }
             postgres = context.postgres().look(deadlines.probe(settings));
+            context.postgres().maintain(postgres);
             postgresStale = false;
             // The probe shows no progress for a task that has just ended, as if it were a wait.
             if (task instanceof TaskView.Running && tasks.view() instanceof TaskView.Ended) {

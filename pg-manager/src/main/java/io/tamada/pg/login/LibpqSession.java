@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// A [RemoteSession] that runs `psql` for each statement, and so logs in exactly as the WAL
 /// receiver and `pg_rewind` do.
 final class LibpqSession implements RemoteSession {
-    private static final System.Logger LOG = System.getLogger(LibpqSession.class.getName());
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SEGMENT_TIMEOUT = Duration.ofSeconds(10);
     private static final String FIELD_SEPARATOR = "\037";
@@ -228,14 +227,6 @@ final class LibpqSession implements RemoteSession {
 
     @Override
     public void close() {
-        try {
-            login.close();
-        } catch (IOException e) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "Could not remove {0}: {1}",
-                    login.directory(),
-                    Errors.text(e));
-        }
+        login.close();
     }
 }

@@ -1,7 +1,6 @@
 package io.tamada.pg.login;
 
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.ScratchDirectory;
 import io.tamada.pg.sql.ConnInfo;
@@ -25,12 +24,12 @@ public final class ToolLogin implements AutoCloseable {
     private static final Set<String> FILES =
             Set.of("sslcert", "sslkey", "sslrootcert", "sslcrl", "sslcrldir");
 
-    private final Path directory;
+    private final ScratchDirectory scratch;
     private final String conninfo;
     private final Map<String, String> environment = new LinkedHashMap<>();
 
-    private ToolLogin(Path directory, String conninfo) {
-        this.directory = directory;
+    private ToolLogin(ScratchDirectory scratch, String conninfo) {
+        this.scratch = scratch;
         this.conninfo = conninfo;
     }
 
@@ -54,7 +53,8 @@ public final class ToolLogin implements AutoCloseable {
     private static ToolLogin of(
             Clients clients, ServerAddress address, Credentials role, ConnInfo given)
             throws IOException, InterruptedException {
-        Path directory = ScratchDirectory.create("tamada-");
+        ScratchDirectory scratch = ScratchDirectory.create("tamada-");
+        Path directory = scratch.path();
         ConnInfo info = given.put("application_name", PROGRAM).without("sslpassword");
         // The tool may run in another working directory.
         role.tls()
@@ -72,7 +72,7 @@ public final class ToolLogin implements AutoCloseable {
                     DurableFiles.OWNER_ONLY);
             text = text + " service=tamada";
         }
-        ToolLogin login = new ToolLogin(directory, text);
+        ToolLogin login = new ToolLogin(scratch, text);
         // Each variable hides the user's own file, so it is set only if there is a secret to pass.
         if (role.sslPassword() != null) {
             login.environment.put("PGSERVICEFILE", directory.resolve("service").toString());
@@ -89,12 +89,12 @@ public final class ToolLogin implements AutoCloseable {
     }
 
     private Path passfile() {
-        return directory.resolve("pgpass");
+        return directory().resolve("pgpass");
     }
 
     /// Returns the directory of the password file, which exists until this object is closed.
     public Path directory() {
-        return directory;
+        return scratch.path();
     }
 
     /// The connection string; without secrets.
@@ -107,10 +107,7 @@ public final class ToolLogin implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        for (Path file : DataDirectory.entries(directory)) {
-            Files.deleteIfExists(file);
-        }
-        Files.deleteIfExists(directory);
+    public void close() {
+        scratch.close();
     }
 }

@@ -156,14 +156,7 @@ public record OsProcess(long pid, long startTicks) {
     ///
     /// @return false if it is still running after the timeout
     public boolean awaitExit(Duration atMost) throws InterruptedException {
-        long end = System.nanoTime() + atMost.toNanos();
-        while (isAlive()) {
-            if (System.nanoTime() - end >= 0) {
-                return false;
-            }
-            Thread.sleep(POLL);
-        }
-        return true;
+        return Wait.until(atMost, POLL, () -> !isAlive());
     }
 
     /// Returns the live child processes.

@@ -48,6 +48,11 @@ public class RelayedPostgres implements PostgresControl {
     }
 
     @Override
+    public void maintain(LocalPostgres seen) {
+        server.get().maintain(seen);
+    }
+
+    @Override
     public @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
             throws InterruptedException {
         return server.get().recheck(seen, by);

@@ -103,7 +103,10 @@ public abstract class PostgresContract {
 
     private LocalPostgres look(String name) {
         try {
-            return world().member(name).look(world().soon());
+            PostgresControl member = world().member(name);
+            LocalPostgres seen = member.look(world().soon());
+            member.maintain(seen);
+            return seen;
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

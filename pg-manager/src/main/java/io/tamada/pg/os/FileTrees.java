@@ -1,0 +1,50 @@
+package io.tamada.pg.os;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+
+/// Walks and deletes directories of any size. The `lost+found` of a mount point is left alone.
+public final class FileTrees {
+
+    /// An action on a file.
+    public interface Visitor {
+        void visit(Path entry) throws IOException;
+    }
+
+    private FileTrees() {}
+
+    /// Visits the entries of a directory, if it exists, without holding them in memory.
+    public static void each(Path directory, Visitor visitor) throws IOException {
+        if (Files.notExists(directory)) {
+            return;
+        }
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                if (!entry.endsWith("lost+found")) {
+                    visitor.visit(entry);
+                }
+            }
+        } catch (DirectoryIteratorException e) {
+            throw new IOException("could not list " + directory, e);
+        }
+    }
+
+    public static void deleteContent(Path directory) throws IOException {
+        each(directory, FileTrees::delete);
+    }
+
+    /// Does not follow symbolic links.
+    public static void delete(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            deleteContent(path);
+            if (Files.exists(path.resolve("lost+found"))) {
+                return;
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+}
