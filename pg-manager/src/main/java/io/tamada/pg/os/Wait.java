@@ -1,11 +1,13 @@
 package io.tamada.pg.os;
 
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 
 /// Waits for something that announces itself by no event.
 public final class Wait {
+    private static final TimeSource TIME = new SystemTime();
 
     /// @param <E> how the check can fail
     @FunctionalInterface
@@ -33,7 +35,7 @@ public final class Wait {
     public static <E extends Exception> boolean until(
             Duration atMost, Duration interval, Condition<E> condition)
             throws E, InterruptedException {
-        return until(Deadline.after(TimeSource.SYSTEM, atMost), interval, condition);
+        return until(Deadline.after(TIME, atMost), interval, condition);
     }
 
     /// Lets time pass between two attempts, or two steps of a loop that has its own end.
