@@ -34,11 +34,7 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Actions;
-import io.tamada.pg.archive.ArchiveCheck;
-import io.tamada.pg.archive.ArchiveRequests;
-import io.tamada.pg.archive.ArchiveSupply;
-import io.tamada.pg.archive.Delivery;
-import io.tamada.pg.archive.PromotionArchive;
+import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.data.CopyMark;
 import io.tamada.pg.data.DataLocation;
@@ -156,18 +152,14 @@ public final class PostgresManager implements PostgresControl {
     private final SlotProof slotProof;
     private final DivergenceCheck divergence;
     private final DivergedWal divergedWal;
-    private final LocalLineage lineage = new LocalLineage();
+    private final LocalLineage lineage;
     private final OriginFile origin;
     private final LastUpstream lastUpstream = new LastUpstream();
     private final Job flushes;
     private final ReplayRelease replayRelease;
     private final TargetTimeline target;
     private final Tasks tasks;
-    private final Delivery delivery;
-    private final ArchiveCheck archive;
-    private final ArchiveSupply archiveSupply;
-    private final ArchiveRequests archiveRequests;
-    private final PromotionArchive promotionArchive;
+    private final Archive archive;
     private final Set<String> firstLocation;
     private volatile PostgresInstance instance;
     private volatile ServerSettings current;
@@ -215,12 +207,13 @@ public final class PostgresManager implements PostgresControl {
         background = new Background(time);
         slotProof = new SlotProof(background);
         standbys = new StandbyWatch(background, session, changes);
-        origin = new OriginFile(background);
         flushes = background.job("copy-mark");
         replayRelease = new ReplayRelease(background);
         firstLocation = DataLocation.of(settings.dataDir);
         current = settings;
         instance = new PostgresInstance(() -> current, runner, actions, session);
+        origin = new OriginFile(background, instance.data, instance.postmaster);
+        lineage = new LocalLineage(instance.data, instance.postmaster);
         address = new PublishedAddress(instance.data, instance.postmaster);
         storage =
                 new StorageProbe(
@@ -237,7 +230,27 @@ public final class PostgresManager implements PostgresControl {
         health = new HealthWatch(background, memory, walDetector, changes, () -> instance);
 
         checkpoint = new PromotionCheckpoint(background, changes);
-        target = new TargetTimeline(background);
+        archive =
+                new Archive(
+                        background,
+                        () -> current,
+                        instance.data,
+                        instance.control,
+                        instance.postmaster,
+                        instance.files,
+                        instance.programs,
+                        runner,
+                        instance.logins,
+                        memory.ordered,
+                        memory.role,
+                        actions);
+        target =
+                new TargetTimeline(
+                        background,
+                        instance.data,
+                        instance.files,
+                        instance.closed,
+                        archive::fetchHistory);
         configuration =
                 new Configuration(background, memory, callbacks, target, changes, () -> instance);
         source = new ReplicationSource(configuration, memory, callbacks);
@@ -246,11 +259,6 @@ public final class PostgresManager implements PostgresControl {
         slots = new ReplicationSlots(background);
         divergence = new DivergenceCheck(memory);
         divergedWal = new DivergedWal(background);
-        delivery = new Delivery(background, memory.ordered, configuration::releaseWal);
-        archive = new ArchiveCheck(background);
-        archiveSupply = new ArchiveSupply(background);
-        archiveRequests = new ArchiveRequests(background, memory);
-        promotionArchive = new PromotionArchive(background, archiveRequests);
         tasks =
                 new Tasks(
                         background,
@@ -259,11 +267,9 @@ public final class PostgresManager implements PostgresControl {
                         changes,
                         callbacks,
                         slotProof,
-                        delivery,
+                        archive,
                         divergedWal,
-                        target,
-                        archiveRequests,
-                        promotionArchive);
+                        target);
     }
 
     private @Nullable ServerSettings overDynamic(ClusterSettings cluster) {
@@ -297,7 +303,7 @@ public final class PostgresManager implements PostgresControl {
     private void maintainFiles() throws InterruptedException {
         PostgresInstance now = instance;
         ServerLog.bound(ServerLog.file(now.settings, now.data));
-        lineage.save(now);
+        lineage.save();
         memory.hostFaults.checkPrograms(runner);
         configuration.recheck(now);
     }
@@ -401,7 +407,7 @@ public final class PostgresManager implements PostgresControl {
     ///
     /// @return why some WAL is not archived; null if all is
     public @Nullable String finishArchiving() throws InterruptedException {
-        return delivery.finish(instance);
+        return archive.finish();
     }
 
     /// Opens a superuser connection to the running server, for work outside the HA engine.
@@ -421,7 +427,7 @@ public final class PostgresManager implements PostgresControl {
         LocalPostgres.Standby byFiles =
                 asked instanceof LocalPostgres.Starting ? closed.look(now) : null;
         refusesQueries = byFiles != null;
-        LocalPostgres seen = target.checked(now, byFiles == null ? asked : byFiles);
+        LocalPostgres seen = target.checked(byFiles == null ? asked : byFiles);
         if (!memory.creation.isBootstrapping()) {
             probed.accept(asked);
         }
@@ -429,10 +435,10 @@ public final class PostgresManager implements PostgresControl {
                 || (seen instanceof LocalPostgres.Standby s && s.isStreaming())) {
             memory.taskProblems.backInService();
         }
-        origin.refresh(now.data);
+        origin.refresh();
         lastUpstream.readOnce(now);
         copied = new CopyMark(now.data).isSet();
-        Lineage promotions = lineage.of(now.data, seen);
+        Lineage promotions = lineage.of(seen);
         dataFacts =
                 new DataFacts(
                         location(now),
@@ -462,8 +468,7 @@ public final class PostgresManager implements PostgresControl {
                 this::owner,
                 () -> now.data.walDirectory().toFile().getUsableSpace(),
                 time.nanos());
-        archiveSupply.update(now, asked);
-        archive.update(now, seen, dataFacts.history(), memory.ordered.cluster());
+        archive.observe(asked, seen, dataFacts.history());
         return seen;
     }
 
@@ -475,14 +480,12 @@ public final class PostgresManager implements PostgresControl {
             tasks.seenReady(now);
         }
         synchronousNames.update(now, asked);
-        delivery.update(now, seen);
+        archive.maintain(seen, configuration::releaseWal);
         divergedWal.update(now, dataFacts.lineage());
         // Nothing would copy a slot again during a pause.
         if (!memory.ordered.cluster().paused()) {
             slotProof.update(now, asked);
         }
-        archiveRequests.update(now, seen);
-        promotionArchive.update(now, seen);
     }
 
     /// Returns the permanent slots while a bootstrap restores data that an agent has managed.
@@ -598,10 +601,8 @@ public final class PostgresManager implements PostgresControl {
                         readBack.problems(),
                         idleSlots.problems(),
                         background.problems(),
-                        delivery.problems(),
                         divergedWal.problems(),
                         archive.problems(),
-                        archiveSupply.problems(),
                         look.problems(),
                         refusesQueries ? List.of(ClosedStandbyProbe.PROBLEM) : List.<Problem>of(),
                         configuration.problems(),
@@ -644,12 +645,12 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public void expectArchiveNeed(ArchiveNeed need) {
-        promotionArchive.expect(need);
+        archive.expect(need);
     }
 
     @Override
     public void storeTimelineOrigin(TimelineOrigin value) {
-        origin.store(instance, value);
+        origin.store(value);
     }
 
     @Override
@@ -681,7 +682,7 @@ public final class PostgresManager implements PostgresControl {
                 }
                 OrderResult result = source.follow(now, upstream, leading, by);
                 if (result instanceof OrderResult.Done) {
-                    archiveRequests.follows(now);
+                    archive.follows();
                 }
                 yield result instanceof OrderResult.Done && target.needsRestart()
                         ? new OrderResult.NeedsRestart("recovery_target_timeline must change")
@@ -719,7 +720,7 @@ public final class PostgresManager implements PostgresControl {
             configuration.join(now);
             if (!(task instanceof PostgresTask.Stop)) {
                 // A start as a standby erases the evidence that the server was promoted.
-                origin.flush(now);
+                origin.flush();
             }
             String stranger = now.sources.stranger(task, memory.creation.cluster());
             TaskResult result =
@@ -812,7 +813,7 @@ public final class PostgresManager implements PostgresControl {
     public void close() {
         background.close();
         configuration.close();
-        delivery.close();
+        archive.close();
 
         storage.close();
         changes.close();

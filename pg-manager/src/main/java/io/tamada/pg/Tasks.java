@@ -11,9 +11,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.archive.ArchiveRequests;
-import io.tamada.pg.archive.Delivery;
-import io.tamada.pg.archive.PromotionArchive;
+import io.tamada.pg.archive.Archive;
 import io.tamada.pg.bootstrap.Bootstrap;
 import io.tamada.pg.bootstrap.Cloning;
 import io.tamada.pg.config.Configuration;
@@ -36,7 +34,6 @@ import io.tamada.pg.task.Promotion;
 import io.tamada.pg.task.ServerStart;
 import io.tamada.pg.task.ServerStop;
 import io.tamada.pg.timeline.TargetTimeline;
-import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -59,7 +56,7 @@ final class Tasks {
     private final Rewind rewind;
     private final TimeSource time;
     private final SlotProof slotProof;
-    private final Delivery delivery;
+    private final Archive archive;
     private final Job settling;
 
     Tasks(
@@ -69,23 +66,21 @@ final class Tasks {
             Changes changes,
             RoleCallbacks callbacks,
             SlotProof slotProof,
-            Delivery delivery,
+            Archive archive,
             DivergedWal diverged,
-            TargetTimeline target,
-            ArchiveRequests requests,
-            PromotionArchive archive) {
+            TargetTimeline target) {
         time = background.time();
         settling = background.job("settle-server");
-        this.delivery = delivery;
+        this.archive = archive;
         this.memory = memory;
         this.configuration = configuration;
         this.callbacks = callbacks;
-        start = new ServerStart(time, memory, configuration, changes, requests);
-        stop = new ServerStop(time, memory, changes, callbacks);
+        start = new ServerStart(time, memory, configuration, changes, archive);
+        stop = new ServerStop(time, memory, changes, callbacks, archive);
         promotion = new Promotion(background, memory, configuration, changes, target, archive);
         bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);
         cloning = new Cloning(memory, callbacks, diverged);
-        rewind = new Rewind(memory, stop, delivery, diverged);
+        rewind = new Rewind(memory, stop, archive, diverged);
 
         this.slotProof = slotProof;
     }
@@ -131,13 +126,13 @@ final class Tasks {
                     callbacks.steppedDown();
                 }
                 if (stopped.succeeded() && how.remainder() == ServerStop.Remainder.AGENT) {
-                    delivery.handedOver();
+                    archive.handedOver();
                 }
                 boolean demoted =
                         stopped.succeeded()
                                 && instance.postmaster.fault() == null
                                 && order.reason() == PostgresTask.Stop.Reason.DEMOTE_CLUSTER;
-                yield demoted ? archiveLastWal(instance, progress) : stopped;
+                yield demoted ? archiveLastWal(progress) : stopped;
             }
             case PostgresTask.Restart(Upstream upstream, Duration timeout) ->
                     restart(instance, upstream, timeout, progress, fence);
@@ -158,8 +153,7 @@ final class Tasks {
                 yield result.succeeded() ? new TaskResult.Succeeded(warning) : result;
             }
             case PostgresTask.Rewind(Upstream source) -> {
-                TaskResult result =
-                        delivery.excluding(instance, () -> rewind.run(instance, source, progress));
+                TaskResult result = archive.excluding(() -> rewind.run(instance, source, progress));
                 memory.taskProblems.rewindEnded(rewindAlarm(instance, result));
                 yield result;
             }
@@ -167,8 +161,7 @@ final class Tasks {
             case PostgresTask.CopyLogicalSlots(Upstream leader, var names) ->
                     copySlots(instance, leader, names, progress, fence);
             case PostgresTask.Reinitialize(Upstream source, boolean baseBackupOnly) ->
-                    delivery.excluding(
-                            instance,
+                    archive.excluding(
                             () -> reinitialize(instance, source, baseBackupOnly, progress));
         };
     }
@@ -199,12 +192,11 @@ final class Tasks {
                 : null;
     }
 
-    private TaskResult archiveLastWal(PostgresInstance instance, TaskProgress progress)
-            throws InterruptedException {
+    private TaskResult archiveLastWal(TaskProgress progress) throws InterruptedException {
         progress.detail("archiving the shutdown checkpoint");
         String problem;
         try {
-            problem = new ArchiveCommands(instance).archiveShutdownCheckpoint();
+            problem = archive.deliverShutdownCheckpoint();
         } catch (IOException e) {
             problem = e.toString();
         }
@@ -389,7 +381,7 @@ final class Tasks {
         if (!stopped.succeeded()) {
             return stopped;
         }
-        String unarchived = delivery.rescue(instance, isOfCluster(instance), null);
+        String unarchived = archive.rescue(isOfCluster(instance), null);
         return unarchived == null
                 ? cloning.reinitialize(instance, source, baseBackupOnly, progress)
                 : new TaskResult.Failed(unarchived, true);

@@ -24,7 +24,6 @@ import io.tamada.pg.settings.SettingsTree;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.ServerAddress;
-import io.tamada.pg.wal.ArchiveCommands;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -162,12 +161,6 @@ class ParsingTest {
                 .containsExactly("a", "b c", "d \" $e", "f g", "");
         assertThatThrownBy(() -> ShellWords.split("a 'b"))
                 .hasMessageContaining("unterminated quote");
-    }
-
-    @Test
-    void archivePlaceholders() {
-        assertThat(ArchiveCommands.fill("cp %p /a/%f; echo 100%% %r %x", "W", "/p$1"))
-                .isEqualTo("cp /p$1 /a/W; echo 100% 000000010000000000000001 %x");
     }
 
     @Test

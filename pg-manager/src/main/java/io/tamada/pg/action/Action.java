@@ -14,6 +14,10 @@ public enum Action {
     // The data directory.
 
     // The archive.
+    ERASE_ABANDONED_WAL(
+            InPause.ALLOWED,
+            "erase abandoned WAL",
+            "a rewind has left segments that go on past the fork point"),
 
     // Replication.
 

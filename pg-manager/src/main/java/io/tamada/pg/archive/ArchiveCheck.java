@@ -8,12 +8,12 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.timeline.HistoryFiles;
-import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Has a primary ask the archive for what other servers have done to it: a lost predecessor leaves
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A missing file is a hole only if `restore_command` returns both an earlier and a later segment.
 /// Otherwise the archive may be down, may have begun later, or may have expired the file.
-public final class ArchiveCheck {
+final class ArchiveCheck {
 
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofMinutes(1);
@@ -40,6 +41,9 @@ public final class ArchiveCheck {
     /// Each switch costs the download of a segment after every promotion and start of the agent.
     private static final int SWITCHES_MAX = 8;
 
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final ArchiveCommands commands;
     private final TimeSource time;
     private final Job job;
     private volatile @Nullable Search search;
@@ -48,22 +52,26 @@ public final class ArchiveCheck {
     private record Subject(
             TimelineHistory history, Timeline current, int confirmed, String command) {}
 
-    public ArchiveCheck(Background background) {
+    ArchiveCheck(
+            Background background,
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            ArchiveCommands commands) {
+        this.settings = settings;
+        this.data = data;
+        this.commands = commands;
         time = background.time();
         job = background.job("archive-check");
     }
 
     /// Starts a round if one is due. Returns immediately.
-    public synchronized void update(
-            PostgresInstance instance,
-            LocalPostgres seen,
-            @Nullable TimelineHistory history,
-            ClusterSettings cluster) {
+    synchronized void update(
+            LocalPostgres seen, @Nullable TimelineHistory history, ClusterSettings cluster) {
         if (seen instanceof LocalPostgres.Unresponsive) {
             return;
         }
         Timeline current = seen.timeline();
-        String command = RecoverySettings.restoreCommand(instance.settings, cluster);
+        String command = RecoverySettings.restoreCommand(settings.get(), cluster);
         if (!(seen instanceof LocalPostgres.Primary)
                 || current == null
                 || history == null
@@ -77,11 +85,11 @@ public final class ArchiveCheck {
             search = new Search(subject);
             job.dueIn(SOON);
         } else {
-            job.poll(INTERVAL, () -> present.run(instance));
+            job.poll(INTERVAL, present::run);
         }
     }
 
-    public List<Problem> problems() {
+    List<Problem> problems() {
         Search present = search;
         return present == null ? List.of() : present.problems;
     }
@@ -101,20 +109,20 @@ public final class ArchiveCheck {
             this.subject = subject;
         }
 
-        void run(PostgresInstance instance) throws IOException, InterruptedException {
+        void run() throws IOException, InterruptedException {
             try {
                 if (holesDue.hasPassed()) {
                     holesDue = Deadline.after(time, backoff);
                     backoff = Collections.min(List.of(backoff.multipliedBy(2), BACKOFF_MAX));
                     Set<String> before = holes;
-                    holes = findHoles(instance);
+                    holes = findHoles();
                     // By the second round, a former primary that still runs has delivered its
                     // backlog.
                     lasting = holes.stream().filter(before::contains).map(this::hole).toList();
                 }
                 List<Problem> found = new ArrayList<>(lasting);
                 String next = HistoryFiles.name(subject.current().value() + 1);
-                if (new ArchiveCommands(instance).has(subject.command(), next)) {
+                if (commands.has(subject.command(), next)) {
                     found.add(foreign(next));
                 }
                 problems = List.copyOf(found);
@@ -124,34 +132,31 @@ public final class ArchiveCheck {
             }
         }
 
-        private Set<String> findHoles(PostgresInstance instance)
-                throws IOException, InterruptedException {
-            long size = new HistoryFiles(instance.data).segmentSize();
+        private Set<String> findHoles() throws IOException, InterruptedException {
+            long size = data.segmentSize();
             if (size == 0) {
-                throw new IOException("no WAL segment in " + instance.data.walDirectory());
+                throw new IOException("no WAL segment in " + data.walDirectory());
             }
-            ArchiveCommands archive = new ArchiveCommands(instance);
             Set<String> found = new TreeSet<>();
             for (SwitchFiles files :
                     SwitchFiles.of(subject.history(), subject.current(), size).reversed().stream()
                             .filter(files -> files.timeline() > subject.confirmed())
                             .limit(SWITCHES_MAX)
                             .toList()) {
-                String missing = firstMissing(archive, files.needed());
+                String missing = firstMissing(files.needed());
                 if (missing != null
                         && (holes.contains(missing)
-                                || (hasAny(archive, List.of(files.later()))
-                                        && hasAny(archive, files.earlier())))) {
+                                || (hasAny(List.of(files.later())) && hasAny(files.earlier())))) {
                     found.add(missing);
                 }
             }
             return found;
         }
 
-        private @Nullable String firstMissing(ArchiveCommands archive, List<String> names)
+        private @Nullable String firstMissing(List<String> names)
                 throws IOException, InterruptedException {
             for (String name : names) {
-                if (!archived.contains(name) && !archive.has(subject.command(), name)) {
+                if (!archived.contains(name) && !commands.has(subject.command(), name)) {
                     return name;
                 }
                 archived.add(name);
@@ -159,10 +164,9 @@ public final class ArchiveCheck {
             return null;
         }
 
-        private boolean hasAny(ArchiveCommands archive, List<String> names)
-                throws IOException, InterruptedException {
+        private boolean hasAny(List<String> names) throws IOException, InterruptedException {
             for (String name : names) {
-                if (archive.has(subject.command(), name)) {
+                if (commands.has(subject.command(), name)) {
                     return true;
                 }
             }

@@ -8,12 +8,15 @@ import io.tamada.pg.archive.RequestLimit.Need;
 import io.tamada.pg.config.file.RestoreGate;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
@@ -23,19 +26,26 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a standby's requests to the archive from blocking its own WAL and its stream, which
 /// PostgreSQL reads only between two requests. It watches them while the standby does not stream,
 /// and gives up those that the [RequestLimit] names.
-public final class ArchiveRequests {
+final class ArchiveRequests {
 
     private static final System.Logger LOG = System.getLogger(ArchiveRequests.class.getName());
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration QUICK_POLL = Duration.ofMillis(10);
 
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final Postmaster postmaster;
+    private final ArchiveCommands commands;
+    private final Logins logins;
+    private final OrderedSettings ordered;
+    private final ServerRole role;
     private final TimeSource time;
-    private final ServerRuntimeState memory;
     private final Job job;
     private final Job updating;
     private final Job probing;
@@ -45,7 +55,7 @@ public final class ArchiveRequests {
     private final RequestLimit limit = new RequestLimit();
 
     private final AtomicBoolean resetsLimit = new AtomicBoolean();
-    private volatile @Nullable PostgresInstance watched;
+    private volatile boolean watched;
 
     /// A server has no PID file in its first moments.
     private volatile @Nullable OsProcess launched;
@@ -59,51 +69,65 @@ public final class ArchiveRequests {
 
     private boolean promoting;
 
-    public ArchiveRequests(Background background, ServerRuntimeState memory) {
+    ArchiveRequests(
+            Background background,
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            Postmaster postmaster,
+            ArchiveCommands commands,
+            Logins logins,
+            OrderedSettings ordered,
+            ServerRole role) {
+        this.settings = settings;
+        this.data = data;
+        this.postmaster = postmaster;
+        this.commands = commands;
+        this.logins = logins;
+        this.ordered = ordered;
+        this.role = role;
         time = background.time();
         job = background.job("archive-requests");
         updating = background.job("restore-script");
         probing = background.job("upstream-alive");
-        this.memory = memory;
     }
 
     /// Returns immediately.
-    public void update(PostgresInstance instance, LocalPostgres seen) {
+    void update(LocalPostgres seen) {
         if (seen.running() != null && !scriptUpdated.getAndSet(true)) {
-            updating.request(new RestoreGate(instance.data)::update);
+            updating.request(new RestoreGate(data)::update);
         }
         switch (seen) {
             case LocalPostgres.Standby s when s.isStreaming() -> {
                 replaysOwnWal = false;
-                watched = null;
+                watched = false;
                 resetsLimit.set(true);
             }
             case LocalPostgres.Standby s -> {
                 replaysOwnWal = s.isReplayingOwn();
                 hasBacklog = s.replayed().isBefore(s.received());
-                watch(instance);
+                watch();
             }
-            case LocalPostgres.Starting s when s.standby() -> starting(instance);
+            case LocalPostgres.Starting s when s.standby() -> starting();
             default -> {}
         }
     }
 
     /// Called when a server is launched. Returns immediately.
-    public void launched(PostgresInstance instance, OsProcess postmaster) {
-        launched = postmaster;
+    void launched(OsProcess process) {
+        launched = process;
         resetsLimit.set(true);
-        starting(instance);
+        starting();
     }
 
-    private void starting(PostgresInstance instance) {
+    private void starting() {
         replaysOwnWal = true;
-        watch(instance);
+        watch();
     }
 
     /// Called when the standby has a new upstream. Returns immediately.
-    public void follows(PostgresInstance instance) {
+    void follows() {
         resetsLimit.set(true);
-        watch(instance);
+        watch();
     }
 
     /// A promotion decides by itself how long it waits for WAL that the standby lacks.
@@ -116,40 +140,38 @@ public final class ArchiveRequests {
         }
     }
 
-    private void watch(PostgresInstance instance) {
-        watched = instance;
+    private void watch() {
+        watched = true;
         job.repeat(this::check);
     }
 
     private @Nullable Duration check() throws IOException {
-        PostgresInstance instance = watched;
-        OsProcess postmaster = launched;
-        if (instance == null
-                || ((postmaster == null || !postmaster.isAlive())
-                        && instance.postmaster.find() == null)
-                || !instance.data.hasStandbySignal()
-                || instance.files.writtenRecoverySetting(RestoreGate.SETTING).isEmpty()) {
+        OsProcess process = launched;
+        if (!watched
+                || ((process == null || !process.isAlive()) && postmaster.find() == null)
+                || !data.hasStandbySignal()
+                || commands.restoreCommand().isEmpty()) {
             return null;
         }
         if (resetsLimit.getAndSet(false)) {
             limit.reset();
         }
-        boolean hasAlternative = replaysOwnWal || hasBacklog || upstream(instance) != null;
+        boolean hasAlternative = replaysOwnWal || hasBacklog || upstream() != null;
         if (!hasAlternative && !limit.hasMissedHistory(time.nanos())) {
             return null;
         }
-        RunningRequest request = RunningRequest.of(instance);
+        RunningRequest request = RunningRequest.of(data, postmaster);
         if (request != null) {
-            giveUpIfDue(instance, request);
+            giveUpIfDue(request);
         }
         return limit.isImpatient(time.nanos()) ? QUICK_POLL : POLL;
     }
 
-    private void giveUpIfDue(PostgresInstance instance, RunningRequest request) throws IOException {
+    private void giveUpIfDue(RunningRequest request) throws IOException {
         deciding.lock();
         try {
             boolean wasPatient = !limit.isImpatient(time.nanos());
-            Need need = need(instance, request.file());
+            Need need = need(request.file());
             if (limit.givesUp(
                     new RequestLimit.Request(request.script().pid(), request.file(), need),
                     time.nanos())) {
@@ -164,11 +186,10 @@ public final class ArchiveRequests {
         }
     }
 
-    private Need need(PostgresInstance instance, String file) throws IOException {
-        DataDirectory data = instance.data;
-        ServerAddress upstream = upstream(instance);
+    private Need need(String file) throws IOException {
+        ServerAddress upstream = upstream();
         // In a pause an operator may promote the server at any time, once its upstream is gone.
-        if (memory.ordered.cluster().paused() && !isAlive(instance, upstream)) {
+        if (ordered.cluster().paused() && !isAlive(upstream)) {
             return Need.NEEDS_ANSWER;
         }
         if (hasCompleteSegment(data, file)) {
@@ -183,13 +204,13 @@ public final class ArchiveRequests {
         return replaysOwnWal && !data.hasBackupLabel() ? Need.HAS_OWN_WAL : Need.HAS_NOTHING;
     }
 
-    private @Nullable ServerAddress upstream(PostgresInstance instance) {
-        Upstream upstream = memory.role.upstream();
-        return upstream == null ? null : RecoverySettings.address(upstream, instance.settings);
+    private @Nullable ServerAddress upstream() {
+        Upstream upstream = role.upstream();
+        return upstream == null ? null : RecoverySettings.address(upstream, settings.get());
     }
 
     /// Whether the upstream has just accepted a replication connection. Returns immediately.
-    private boolean isAlive(PostgresInstance instance, @Nullable ServerAddress upstream) {
+    private boolean isAlive(@Nullable ServerAddress upstream) {
         if (upstream == null) {
             return false;
         }
@@ -197,7 +218,7 @@ public final class ArchiveRequests {
                 RequestLimit.FIRST,
                 () -> {
                     try {
-                        instance.logins.open(instance.logins.replication(upstream)).close();
+                        logins.open(logins.replication(upstream)).close();
                         upstreamAliveUntil = Deadline.after(time, RequestLimit.TURN);
                     } catch (SQLException _) {
                         upstreamAliveUntil = null;

@@ -7,12 +7,11 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.timeline.HistoryFiles;
-import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds out why a standby leader that reads only the archive does not advance. Its source may just
 /// be idle, so an alarm needs evidence from the archive.
-public final class ArchiveSupply {
+final class ArchiveSupply {
 
     private static final Duration STILL = Duration.ofSeconds(15);
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
+    private final DataDirectory data;
+    private final ArchiveCommands commands;
     private final Job job;
     private volatile @Nullable Place place;
     private volatile @Nullable Finding finding;
@@ -33,12 +34,14 @@ public final class ArchiveSupply {
 
     private record Finding(Place place, Problem problem) {}
 
-    public ArchiveSupply(Background background) {
+    ArchiveSupply(Background background, DataDirectory data, ArchiveCommands commands) {
+        this.data = data;
+        this.commands = commands;
         job = background.job("archive-supply");
     }
 
     /// Returns immediately.
-    public void update(PostgresInstance instance, LocalPostgres seen) {
+    void update(LocalPostgres seen) {
         Timeline timeline = seen.timeline();
         Place now =
                 seen instanceof LocalPostgres.Standby standby
@@ -56,20 +59,19 @@ public final class ArchiveSupply {
             job.poll(
                     INTERVAL,
                     () -> {
-                        Problem found = examine(instance, now);
+                        Problem found = examine(now);
                         finding = found == null ? null : new Finding(now, found);
                     });
         }
     }
 
-    public List<Problem> problems() {
+    List<Problem> problems() {
         Finding known = finding;
         return known != null && known.place().equals(place) ? List.of(known.problem()) : List.of();
     }
 
-    private static @Nullable Problem examine(PostgresInstance instance, Place at)
-            throws IOException, InterruptedException {
-        HistoryFiles files = new HistoryFiles(instance.data);
+    private @Nullable Problem examine(Place at) throws IOException, InterruptedException {
+        HistoryFiles files = new HistoryFiles(data);
         int own = at.timeline().value();
         int newest = files.newest(own);
         Lsn fork = files.forkOf(newest, own);
@@ -81,23 +83,22 @@ public final class ArchiveSupply {
                             .formatted(own, newest),
                     "set standby_cluster.host, so that the members are rewound, or create this cluster again from a backup");
         }
-        long size = files.segmentSize();
+        long size = data.segmentSize();
         if (size == 0) {
             return null;
         }
-        ArchiveCommands archive = new ArchiveCommands(instance);
-        String needed = name(instance, at, newest, size, 0);
-        if (archive.has(at.command(), needed)) {
+        String needed = name(at, newest, size, 0);
+        if (commands.has(at.command(), needed)) {
             // Replay is delayed or paused, or the segment is not finished.
             return null;
         }
-        if (archive.has(at.command(), name(instance, at, newest, size, 1))) {
+        if (commands.has(at.command(), name(at, newest, size, 1))) {
             return problem(
                     "the archive lacks " + needed + ", but has the next segment",
                     "archive that segment from the source cluster, or set standby_cluster.host");
         }
-        String last = name(instance, at, newest, size, -1);
-        return archive.has(at.command(), last)
+        String last = name(at, newest, size, -1);
+        return commands.has(at.command(), last)
                 ? null
                 : problem(
                         "restore_command returns neither " + needed + " nor the segment before it",
@@ -105,11 +106,10 @@ public final class ArchiveSupply {
     }
 
     /// Returns the name under which the source archives a segment near the standby's position.
-    private static String name(
-            PostgresInstance instance, Place at, int newest, long size, int distance) {
+    private String name(Place at, int newest, long size, int distance) {
         long number = Math.max(1, at.position().value() / size + distance);
         Timeline latest = Timeline.of(newest);
-        return WalSegment.name(instance.data.effectiveHistory(latest), latest, number, size);
+        return WalSegment.name(data.effectiveHistory(latest), latest, number, size);
     }
 
     private static Problem problem(String cause, String remedy) {

@@ -1,14 +1,12 @@
 package io.tamada.pg.archive;
 
-import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.instance.PostgresInstance;
-import io.tamada.pg.server.StartRecord;
-import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.timeline.OriginFile;
-import io.tamada.pg.wal.WalQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,21 +22,23 @@ import java.util.stream.Stream;
 /// The status files alone do not show that: a standby removes them with their segments, and
 /// `pg_rewind` copies those of its source. The list is in the WAL directory, which backups omit.
 /// Its first line is the member's name, so a copy on another member means nothing.
-public final class Backlog {
+final class Backlog {
 
     /// More WAL than a server holds, in MB or in segments.
     private static final String EVERYTHING = "2000000";
 
-    private final PostgresInstance instance;
+    private final DataDirectory data;
+    private final MemberName member;
     final WalQueue wal;
 
-    public Backlog(PostgresInstance instance) {
-        this.instance = instance;
-        wal = new WalQueue(instance.data.walDirectory());
+    Backlog(DataDirectory data, MemberName member) {
+        this.data = data;
+        this.member = member;
+        wal = new WalQueue(data.walDirectory());
     }
 
     /// Returns the parameter with which a server removes no WAL.
-    public static Map<String, String> retention(PgVersion version) {
+    static Map<String, String> retention(PgVersion version) {
         return Map.of(version.atLeast(130_000) ? "wal_keep_size" : "wal_keep_segments", EVERYTHING);
     }
 
@@ -46,25 +46,10 @@ public final class Backlog {
         return wal.file("tamada.unarchived");
     }
 
-    /// Lists the waiting files if the stopped server was a primary, and this member's.
-    public void record() throws IOException, InterruptedException {
-        UnmarkedSegments.mark(instance);
-        List<String> waiting = wal.waiting();
-        if (waiting.isEmpty()
-                || instance.data.hasBackupLabel()
-                || StartRecord.isOfAnother(instance.data, instance.settings.name)) {
-            return;
-        }
-        ControlData control = instance.control.read(Binaries.QUICK);
-        if (control != null && control.state().wasPrimary()) {
-            replace(waiting);
-        }
-    }
-
     /// Gives up the files of a promotion without the lease, when its data is replaced. The cluster
     /// may use that timeline number for other WAL.
     void dropUnauthorized() throws IOException {
-        TimelineOrigin origin = OriginFile.read(instance.data);
+        TimelineOrigin origin = OriginFile.read(data);
         if (origin == null || origin.authorized()) {
             return;
         }
@@ -78,7 +63,7 @@ public final class Backlog {
     }
 
     /// Whether the server must keep its WAL for the listed files.
-    public boolean needsWal() {
+    boolean needsWal() {
         try {
             return names().stream().anyMatch(name -> Files.exists(wal.file(name)));
         } catch (IOException e) {
@@ -91,7 +76,7 @@ public final class Backlog {
             return List.of();
         }
         List<String> lines = Files.readAllLines(file());
-        return lines.indexOf(instance.settings.name.value()) == 0
+        return lines.indexOf(member.value()) == 0
                 ? lines.stream().skip(1).filter(WalQueue.NAME.asMatchPredicate()).toList()
                 : List.of();
     }
@@ -118,8 +103,8 @@ public final class Backlog {
         if (!names.isEmpty()) {
             DurableFiles.write(
                     file(),
-                    instance.settings.name.value() + "\n" + String.join("\n", names) + "\n",
-                    DurableFiles.permissionsIn(instance.data.root()));
+                    member.value() + "\n" + String.join("\n", names) + "\n",
+                    DurableFiles.permissionsIn(data.root()));
         } else if (Files.deleteIfExists(file())) {
             DurableFiles.sync(wal.directory());
         }

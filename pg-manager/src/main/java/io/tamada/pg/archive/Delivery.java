@@ -1,6 +1,7 @@
 package io.tamada.pg.archive;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SystemId;
@@ -9,17 +10,20 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.StartRecord;
+import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.timeline.HistoryFiles;
-import io.tamada.pg.wal.ArchiveCommands;
-import io.tamada.pg.wal.Spool;
-import io.tamada.pg.wal.WalQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -29,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Archives the [Backlog] and the [Spool] in the background, and reports them until that is done.
@@ -36,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// A file is delivered only when the server runs on a later timeline. Until then this member may be
 /// promoted again and archive the file itself, or its timeline may turn out not to be the
 /// cluster's. See [DeliveryOrder].
-public final class Delivery implements AutoCloseable {
+final class Delivery implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Delivery.class.getName());
 
@@ -58,9 +63,14 @@ public final class Delivery implements AutoCloseable {
     /// be down.
     private static final int FAILURES_MAX = 3;
 
-    private final TimeSource time;
-    private final Runnable released;
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final ControlFile control;
+    private final Postmaster postmaster;
+    private final ArchiveCommands commands;
     private final OrderedSettings ordered;
+    private final TimeSource time;
+    private final UnmarkedSegments unmarked;
 
     /// Not the server's runner, whose commands count as the progress of a task.
     private final CommandRunner runner = new CommandRunner();
@@ -77,26 +87,34 @@ public final class Delivery implements AutoCloseable {
 
     private record Report(List<Problem> problems, Deadline from) {}
 
-    /// A task that removes the contents of the WAL directory.
-    public interface Replacement {
-        TaskResult run() throws InterruptedException;
-    }
-
-    /// @param released called when the server no longer has to keep WAL for the backlog
-    public Delivery(Background background, OrderedSettings ordered, Runnable released) {
+    Delivery(
+            Background background,
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            ControlFile control,
+            Postmaster postmaster,
+            ArchiveCommands commands,
+            OrderedSettings ordered) {
+        this.settings = settings;
+        this.data = data;
+        this.control = control;
+        this.postmaster = postmaster;
+        this.commands = commands;
         this.ordered = ordered;
         time = background.time();
-        this.released = released;
+        unmarked = new UnmarkedSegments(settings, data, control, commands);
         job = background.job("archive-delivery");
     }
 
-    public List<Problem> problems() {
+    List<Problem> problems() {
         Report now = report;
         return now != null && now.from().hasPassed() ? now.problems() : List.of();
     }
 
     /// Starts a round if there may be something to do. Returns immediately.
-    public void update(PostgresInstance instance, LocalPostgres seen) {
+    ///
+    /// @param released called when the server no longer has to keep WAL for the backlog
+    void update(LocalPostgres seen, Runnable released) {
         Timeline timeline = seen.running() == null ? null : seen.timeline();
         if (timeline != null
                 && (seen instanceof LocalPostgres.Primary
@@ -114,19 +132,19 @@ public final class Delivery implements AutoCloseable {
         if (systemId != null
                 && job.isDue()
                 && (report != null
-                        || Files.exists(new Backlog(instance).file())
-                        || Files.exists(Spool.root(instance.data)))) {
-            job.poll(RETRY, () -> attempt(instance, seen, new Spool(instance.data, systemId)));
+                        || Files.exists(backlog().file())
+                        || Files.exists(Spool.root(data)))) {
+            job.poll(RETRY, () -> attempt(seen, new Spool(data, systemId), released));
         }
     }
 
-    private void attempt(PostgresInstance instance, LocalPostgres seen, Spool spool)
+    private void attempt(LocalPostgres seen, Spool spool, Runnable released)
             throws InterruptedException {
         if (!turn.tryAcquire()) {
             return;
         }
         try {
-            round(instance, seen, spool);
+            round(seen, spool, released);
         } catch (IOException e) {
             publish(
                     List.of(
@@ -141,23 +159,22 @@ public final class Delivery implements AutoCloseable {
         }
     }
 
-    private void round(PostgresInstance instance, LocalPostgres seen, Spool spool)
+    private void round(LocalPostgres seen, Spool spool, Runnable released)
             throws IOException, InterruptedException {
-        Backlog backlog = new Backlog(instance);
-        ArchiveCommands commands = new ArchiveCommands(instance, ROUND_COMMAND_TIMEOUT);
+        Backlog backlog = backlog();
+        ArchiveCommands own = commands.with(runner, ROUND_COMMAND_TIMEOUT);
         boolean listed = Files.exists(backlog.file());
         boolean active = listed || report != null;
         boolean runs = seen.running() != null;
         if (listed
                 && runs
-                && ((seen instanceof LocalPostgres.Primary && !instance.data.hasStandbySignal())
+                && ((seen instanceof LocalPostgres.Primary && !data.hasStandbySignal())
                         || commands.isOff())) {
             backlog.replace(List.of());
         }
         dropOutdatedHistory(backlog.wal, spool);
         Timeline timeline = runs ? seen.timeline() : null;
-        DeliveryOrder order =
-                order(instance, timeline == null ? deliverableBelow : timeline.value());
+        DeliveryOrder order = order(timeline == null ? deliverableBelow : timeline.value());
         if (report == null) {
             publish(problems(backlog, spool, order, null), false);
         }
@@ -169,32 +186,24 @@ public final class Delivery implements AutoCloseable {
                 }
             }
             BooleanSupplier ends =
-                    () ->
-                            closed
-                                    || turn.hasQueuedThreads()
-                                    || (listed && !instance.data.hasStandbySignal());
+                    () -> closed || turn.hasQueuedThreads() || (listed && !data.hasStandbySignal());
             error =
                     deliver(
-                            commands,
-                            runner,
+                            own,
                             spool.queue,
                             order.due(spool.queue, spool.queue.waiting()),
                             spool::remove,
                             ends);
             // With `always`, the standby's own archiver does it.
-            if (listed
-                    && !instance.programs
-                            .configured(instance.files.conf(), "archive_mode")
-                            .equals("always")) {
-                String own =
+            if (listed && !commands.isAlways()) {
+                String failed =
                         deliver(
-                                commands,
-                                runner,
+                                own,
                                 backlog.wal,
                                 order.due(backlog.wal, backlog.waiting()),
                                 backlog.wal::markDone,
                                 ends);
-                error = own != null ? own : error;
+                error = failed != null ? failed : error;
             }
             if (listed) {
                 backlog.prune();
@@ -207,11 +216,30 @@ public final class Delivery implements AutoCloseable {
         }
     }
 
-    private DeliveryOrder order(PostgresInstance instance, int timeline) {
+    private DeliveryOrder order(int timeline) {
+        String command = RecoverySettings.restoreCommand(settings.get(), ordered.cluster());
         return DeliveryOrder.on(
-                instance,
-                timeline,
-                RecoverySettings.restoreCommand(instance.settings, ordered.cluster()));
+                data, timeline, command.isBlank() ? null : name -> commands.ask(command, name));
+    }
+
+    private Backlog backlog() {
+        return new Backlog(data, settings.get().name);
+    }
+
+    /// Lists the waiting files if the stopped server was a primary, and this member's.
+    void record() throws IOException, InterruptedException {
+        unmarked.mark();
+        Backlog backlog = backlog();
+        List<String> waiting = backlog.wal.waiting();
+        if (waiting.isEmpty()
+                || data.hasBackupLabel()
+                || StartRecord.isOfAnother(data, settings.get().name)) {
+            return;
+        }
+        ControlData state = control.read(Binaries.QUICK);
+        if (state != null && state.state().wasPrimary()) {
+            backlog.replace(waiting);
+        }
     }
 
     /// A number that was to be skipped can still become one of the cluster's timelines, if the
@@ -234,7 +262,6 @@ public final class Delivery implements AutoCloseable {
     /// @return the first error; null if there was none
     private static @Nullable String deliver(
             ArchiveCommands commands,
-            CommandRunner runner,
             WalQueue queue,
             List<String> names,
             Receipt receipt,
@@ -247,7 +274,7 @@ public final class Delivery implements AutoCloseable {
             if (failures == FAILURES_MAX || ends.getAsBoolean()) {
                 break;
             }
-            String error = commands.archive(runner, command, queue.file(name));
+            String error = commands.archive(command, queue.file(name));
             if (error == null) {
                 receipt.archived(name);
             } else {
@@ -307,8 +334,8 @@ public final class Delivery implements AutoCloseable {
 
     /// Waits for the round, which ends after its present command. That command now gets only
     /// `pg_ctl_timeout`.
-    private void takeTurn(PostgresInstance instance) throws InterruptedException {
-        long timeout = Math.max(RETRY.toMillis(), instance.settings.startTimeout.toMillis());
+    private void takeTurn() throws InterruptedException {
+        long timeout = Math.max(RETRY.toMillis(), settings.get().startTimeout.toMillis());
         while (!turn.tryAcquire(timeout, TimeUnit.MILLISECONDS)) {
             runner.running()
                     .keySet()
@@ -318,9 +345,8 @@ public final class Delivery implements AutoCloseable {
     }
 
     /// Runs a task while no round does.
-    public TaskResult excluding(PostgresInstance instance, Replacement task)
-            throws InterruptedException {
-        takeTurn(instance);
+    TaskResult excluding(Archive.Replacement task) throws InterruptedException {
+        takeTurn();
         try {
             return task.run();
         } finally {
@@ -336,26 +362,22 @@ public final class Delivery implements AutoCloseable {
     /// @param source the history that the data will follow, whose share of the backlog is first
     ///   offered to the archive; null to use the spool only
     /// @return null if the WAL may be removed, otherwise the reason and its remedy
-    public @Nullable String rescue(
-            PostgresInstance instance, boolean ofCluster, @Nullable SourceHistory source)
+    @Nullable String rescue(boolean ofCluster, @Nullable SourceHistory source)
             throws InterruptedException {
-        Backlog backlog = new Backlog(instance);
-        ArchiveCommands commands = new ArchiveCommands(instance);
+        Backlog backlog = backlog();
         String error = null;
         try {
-            backlog.record();
+            record();
             backlog.dropUnauthorized();
             if (backlog.waiting().isEmpty() || commands.isOff()) {
                 return null;
             }
             if (ofCluster && source != null) {
                 var order =
-                        new DeliveryOrder(
-                                instance, source.timeline().value(), source.history(), "");
+                        new DeliveryOrder(data, source.timeline().value(), source.history(), null);
                 var _ =
                         deliver(
                                 commands,
-                                instance.runner,
                                 backlog.wal,
                                 backlog.waiting().stream().filter(order::isShared).toList(),
                                 backlog.wal::markDone,
@@ -363,13 +385,12 @@ public final class Delivery implements AutoCloseable {
             }
 
             try {
-                spool(instance, backlog);
+                spool(backlog);
             } catch (IOException e) {
                 if (ofCluster) {
                     error =
                             deliver(
                                     commands,
-                                    instance.runner,
                                     backlog.wal,
                                     backlog.waiting(),
                                     backlog.wal::markDone,
@@ -384,18 +405,17 @@ public final class Delivery implements AutoCloseable {
         } catch (IOException e) {
             return "WAL that is not archived would be lost, and could not be copied to %s (%s): %sprovide that directory, or give the WAL up by deleting the .ready files in %s"
                     .formatted(
-                            Spool.root(instance.data),
+                            Spool.root(data),
                             Errors.text(e),
                             error == null ? "" : "repair archiving (" + error + "), ",
                             backlog.wal.statuses());
         }
     }
 
-    private static void spool(PostgresInstance instance, Backlog backlog)
-            throws IOException, InterruptedException {
+    private void spool(Backlog backlog) throws IOException, InterruptedException {
         List<String> left = backlog.waiting();
         if (!left.isEmpty()) {
-            Spool.of(instance).add(left.stream().map(backlog.wal::file).toList());
+            Spool.of(data, control).add(left.stream().map(backlog.wal::file).toList());
         }
         for (String name : left) {
             backlog.wal.markDone(name);
@@ -403,33 +423,32 @@ public final class Delivery implements AutoCloseable {
     }
 
     /// Counts the files in the spool that a restore of the cluster's history needs.
-    public static int missedInSpool(PostgresInstance instance)
+    static int missedInSpool(DataDirectory data, ControlFile control)
             throws IOException, InterruptedException {
-        DeliveryOrder order =
-                DeliveryOrder.on(instance, new HistoryFiles(instance.data).newestWithWal(), "");
-        return missed(Spool.of(instance).queue.waiting(), order).size();
+        DeliveryOrder order = DeliveryOrder.on(data, new HistoryFiles(data).newestWithWal(), null);
+        return missed(Spool.of(data, control).queue.waiting(), order).size();
     }
 
     /// The server has shut down for a switchover, and may have left WAL to the agent.
-    public void handedOver() {
+    void handedOver() {
         deliverableBelow = Integer.MAX_VALUE;
     }
 
     /// Archives what is left when the agent stops, because this host may never return.
     ///
     /// @return why some WAL is not archived; null if all is
-    public @Nullable String finish(PostgresInstance instance) throws InterruptedException {
-        takeTurn(instance);
+    @Nullable String finish() throws InterruptedException {
+        takeTurn();
         try {
-            Backlog backlog = new Backlog(instance);
+            Backlog backlog = backlog();
             if (deliverableBelow == Integer.MAX_VALUE) {
-                backlog.record();
+                record();
             }
             Spool spool =
-                    Files.exists(Spool.root(instance.data)) && instance.data.hasData()
-                            ? Spool.of(instance)
+                    Files.exists(Spool.root(data)) && data.hasData()
+                            ? Spool.of(data, control)
                             : null;
-            ArchiveCommands commands = new ArchiveCommands(instance);
+            ArchiveCommands own = commands.with(runner, null);
             if ((backlog.waiting().isEmpty() && (spool == null || spool.size() == 0))
                     || commands.isOff()) {
                 return null;
@@ -438,15 +457,14 @@ public final class Delivery implements AutoCloseable {
             LOG.log(
                     System.Logger.Level.INFO,
                     "Archiving the WAL that is left from before a change of roles");
-            DeliveryOrder order = order(instance, deliverableBelow);
+            DeliveryOrder order = order(deliverableBelow);
             String error = null;
             List<String> left = new ArrayList<>();
             if (spool != null) {
                 dropOutdatedHistory(backlog.wal, spool);
                 error =
                         deliver(
-                                commands,
-                                runner,
+                                own,
                                 spool.queue,
                                 order.due(spool.queue, spool.queue.waiting()),
                                 spool::remove,
@@ -454,19 +472,15 @@ public final class Delivery implements AutoCloseable {
                 left.addAll(missed(spool.queue.waiting(), order));
             }
             // With `always`, a server that keeps running does it.
-            if (instance.postmaster.find() == null
-                    || !instance.programs
-                            .configured(instance.files.conf(), "archive_mode")
-                            .equals("always")) {
-                String own =
+            if (postmaster.find() == null || !commands.isAlways()) {
+                String failed =
                         deliver(
-                                commands,
-                                runner,
+                                own,
                                 backlog.wal,
                                 order.due(backlog.wal, backlog.waiting()),
                                 backlog.wal::markDone,
                                 () -> false);
-                error = own != null ? own : error;
+                error = failed != null ? failed : error;
                 backlog.prune();
                 left.addAll(missed(backlog.waiting(), order));
             }

@@ -2,18 +2,18 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.timeline.HistoryFiles;
-import io.tamada.pg.wal.ArchiveCommands;
-import io.tamada.pg.wal.WalQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Says which files from before a change of roles may go to the archive now. Valid for one round.
@@ -23,39 +23,38 @@ import org.jspecify.annotations.Nullable;
 /// it.
 final class DeliveryOrder {
 
-    private final PostgresInstance instance;
+    private final DataDirectory data;
     private final int current;
     private final TimelineHistory history;
-    private final String restoreCommand;
+    private final @Nullable Inquiry archive;
     private final long segmentSize;
     private final Map<String, CommandResult> answers = new HashMap<>();
 
+    /// Asks the archive for a file.
+    interface Inquiry {
+        CommandResult ask(String name) throws IOException, InterruptedException;
+    }
+
     /// @param current the timeline of the cluster
     /// @param history that timeline's
-    /// @param restoreCommand empty if the archive cannot be asked
+    /// @param archive null if it cannot be asked
     DeliveryOrder(
-            PostgresInstance instance,
-            int current,
-            TimelineHistory history,
-            String restoreCommand) {
-        this.instance = instance;
+            DataDirectory data, int current, TimelineHistory history, @Nullable Inquiry archive) {
+        this.data = data;
         this.current = current;
         this.history = history;
-        this.restoreCommand = restoreCommand;
-        segmentSize = new HistoryFiles(instance.data).segmentSize();
+        this.archive = archive;
+        segmentSize = data.segmentSize();
     }
 
     /// Returns the order by the local history of a timeline.
     ///
     /// @param timeline 0 if it is unknown
-    static DeliveryOrder on(PostgresInstance instance, int timeline, String restoreCommand) {
+    static DeliveryOrder on(DataDirectory data, int timeline, @Nullable Inquiry archive) {
         TimelineHistory history =
-                timeline == 0 ? null : instance.data.effectiveHistory(Timeline.of(timeline));
+                timeline == 0 ? null : data.effectiveHistory(Timeline.of(timeline));
         return new DeliveryOrder(
-                instance,
-                timeline,
-                history == null ? TimelineHistory.EMPTY : history,
-                restoreCommand);
+                data, timeline, history == null ? TimelineHistory.EMPTY : history, archive);
     }
 
     /// Whether the file is of an earlier timeline, and has no abandoned WAL.
@@ -86,7 +85,7 @@ final class DeliveryOrder {
 
     /// Whether the file stands in for a history file that the archive has after all.
     boolean isSuperseded(WalQueue queue, String name) throws IOException, InterruptedException {
-        return isPlaceholder(queue, name) && !restoreCommand.isBlank() && ask(name).succeeded();
+        return isPlaceholder(queue, name) && archive != null && ask(name).succeeded();
     }
 
     private static boolean isPlaceholder(WalQueue queue, String name) {
@@ -109,24 +108,22 @@ final class DeliveryOrder {
 
     /// Without `restore_command`, a segment counts as archived when this server has removed it.
     private boolean isArchived(String segment) throws IOException, InterruptedException {
-        return restoreCommand.isBlank() ? !isLocal(segment) : ask(segment).succeeded();
+        return archive == null ? !isLocal(segment) : ask(segment).succeeded();
     }
 
     private boolean mayBeArchived(String name) throws IOException, InterruptedException {
-        return !restoreCommand.isBlank()
+        return archive != null
                 && (ask(name).succeeded() || ask(name).exitCode() == CommandResult.TIMED_OUT);
     }
 
     private boolean isLocal(String segment) {
-        return Files.exists(instance.data.walDirectory().resolve(segment));
+        return Files.exists(data.walDirectory().resolve(segment));
     }
 
     private CommandResult ask(String name) throws IOException, InterruptedException {
         CommandResult answer = answers.get(name);
         if (answer == null) {
-            answer =
-                    new ArchiveCommands(instance)
-                            .tryRestore(restoreCommand, name, instance.settings.startTimeout);
+            answer = Objects.requireNonNull(archive).ask(name);
             answers.put(name, answer);
         }
         return answer;

@@ -2,8 +2,8 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.timeline.HistoryFiles;
-import io.tamada.pg.wal.WalQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,14 +17,14 @@ import java.util.Set;
 /// would never get past it.
 ///
 /// A failure must not prevent a promotion, and an archiver that is stuck raises its own alarm.
-public final class IncompleteSegments {
+final class IncompleteSegments {
 
     private static final System.Logger LOG = System.getLogger(IncompleteSegments.class.getName());
 
     private final WalQueue wal;
     private final HistoryFiles timelines;
 
-    public IncompleteSegments(DataDirectory data) {
+    IncompleteSegments(DataDirectory data) {
         wal = new WalQueue(data.walDirectory());
         timelines = new HistoryFiles(data);
     }
@@ -32,7 +32,7 @@ public final class IncompleteSegments {
     /// The last segment of a timeline or of a base backup may have no status file, and a primary
     /// archives such a segment before it removes it. This marks those that a later timeline
     /// continues, or that precede an archived one.
-    public void beforePromotion() {
+    void beforePromotion() {
         try {
             Set<String> numbers = new HashSet<>();
             boolean passed = false;
@@ -52,7 +52,7 @@ public final class IncompleteSegments {
 
     /// A promotion archives the segment as `.partial`. If it has passed over a timeline number,
     /// another server may have been promoted within the same segment.
-    public void afterPromotion() {
+    void afterPromotion() {
         // The promotion may have restored further segments.
         beforePromotion();
         try {

@@ -6,13 +6,13 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.config.file.RestoreGate;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.timeline.HistoryFiles;
-import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -38,9 +38,13 @@ public final class PromotionArchive {
     /// Covers a standby's sleep between two rounds.
     private static final Duration RETRY = Duration.ofSeconds(2);
 
+    private final DataDirectory data;
+    private final Postmaster postmaster;
+    private final ArchiveCommands commands;
+    private final ArchivedHistory history;
+    private final ArchiveRequests requests;
     private final TimeSource time;
     private final Job job;
-    private final ArchiveRequests requests;
     private volatile ArchiveNeed need = ArchiveNeed.UNKNOWN;
     private volatile int timeline;
 
@@ -51,34 +55,42 @@ public final class PromotionArchive {
     /// How long the archive took for its last answer; zero if it gave none.
     private volatile Duration latency = Duration.ZERO;
 
-    public PromotionArchive(Background background, ArchiveRequests requests) {
+    PromotionArchive(
+            Background background,
+            DataDirectory data,
+            Postmaster postmaster,
+            ArchiveCommands commands,
+            ArchivedHistory history,
+            ArchiveRequests requests) {
+        this.data = data;
+        this.postmaster = postmaster;
+        this.commands = commands;
+        this.history = history;
+        this.requests = requests;
         time = background.time();
         job = background.job("archive-timelines");
-        this.requests = requests;
     }
 
-    public void expect(ArchiveNeed next) {
+    void expect(ArchiveNeed next) {
         need = next;
     }
 
     /// Returns immediately.
-    public void update(PostgresInstance instance, LocalPostgres seen) {
+    void update(LocalPostgres seen) {
         Timeline own = seen.timeline();
         if (seen instanceof LocalPostgres.Standby && own != null) {
             timeline = own.value();
-            job.poll(INTERVAL, () -> askForTimelines(instance));
+            job.poll(INTERVAL, () -> askForTimelines());
         }
     }
 
-    private void askForTimelines(PostgresInstance instance)
-            throws IOException, InterruptedException {
-        String command = instance.files.writtenRecoverySetting(RestoreGate.SETTING);
-        int newest = new HistoryFiles(instance.data).newest(timeline);
+    private void askForTimelines() throws IOException, InterruptedException {
+        String command = commands.restoreCommand();
+        int newest = new HistoryFiles(data).newest(timeline);
         for (int next = newest + 1; !command.isBlank(); next++) {
             long asked = time.nanos();
             CommandResult answer =
-                    new ArchiveCommands(instance)
-                            .tryRestore(command, HistoryFiles.name(next), LONG);
+                    ArchiveCommands.tryRestore(data, command, HistoryFiles.name(next), LONG);
             latency =
                     answer.isInconclusive()
                             ? Duration.ZERO
@@ -92,13 +104,13 @@ public final class PromotionArchive {
     }
 
     /// Begins the wait of one promotion.
-    public Wait begin(PostgresInstance instance) {
-        return new Wait(instance);
+    Wait begin(ClosedStandby closed) {
+        return new Wait(closed);
     }
 
     /// The wait of one promotion.
     public final class Wait implements AutoCloseable {
-        private final PostgresInstance instance;
+        private final ClosedStandby closed;
         private final boolean reads;
         private final Duration limit;
         private Deadline until;
@@ -106,21 +118,21 @@ public final class PromotionArchive {
         private long advancedNanos = time.nanos();
         private boolean givenUp;
 
-        private Wait(PostgresInstance instance) {
-            this.instance = instance;
-            reads = !instance.files.writtenRecoverySetting(RestoreGate.SETTING).isBlank();
+        private Wait(ClosedStandby closed) {
+            this.closed = closed;
+            reads = !commands.restoreCommand().isBlank();
             Duration usual = Collections.min(List.of(latency.multipliedBy(2), LONG));
             limit = need == ArchiveNeed.NONE ? Collections.max(List.of(SHORT, usual)) : LONG;
             until = Deadline.after(time, limit);
             requests.promoting(true);
             if (reads && timeline > 0) {
-                job.request(() -> askForTimelines(instance));
+                job.request(() -> askForTimelines());
             }
         }
 
-        /// How long the agent itself may wait for the archive.
-        public Duration limit() {
-            return limit;
+        /// Makes the promotion pass over these timeline numbers.
+        public void skip(List<Timeline> timelines) throws IOException, InterruptedException {
+            history.skip(timelines, Deadline.after(time, limit));
         }
 
         /// Whether a standby that is not yet told to promote may get more WAL from the archive.
@@ -140,6 +152,7 @@ public final class PromotionArchive {
 
         /// Called before the server is told to promote.
         public void open() throws SQLException, InterruptedException {
+            new IncompleteSegments(data).beforePromotion();
             if (reads) {
                 replayed = replayed();
                 until = Deadline.after(time, limit);
@@ -151,7 +164,7 @@ public final class PromotionArchive {
             if (!reads || need == ArchiveNeed.UNKNOWN || !until.hasPassed()) {
                 return;
             }
-            RunningRequest request = RunningRequest.of(instance);
+            RunningRequest request = RunningRequest.of(data, postmaster);
             if (request == null) {
                 return;
             }
@@ -166,14 +179,14 @@ public final class PromotionArchive {
                         System.Logger.Level.WARNING,
                         "The archive has delivered no WAL for {0} ms: promoting without it",
                         Long.toString(limit.toMillis()));
-                new HistoryFiles(instance.data).take(timeline, taken);
+                new HistoryFiles(data).take(timeline, taken);
                 givenUp = true;
             }
             request.giveUp();
         }
 
         private Lsn replayed() throws SQLException, InterruptedException {
-            return instance.closed.position("SELECT pg_last_wal_replay_lsn()");
+            return closed.position("SELECT pg_last_wal_replay_lsn()");
         }
 
         @Override

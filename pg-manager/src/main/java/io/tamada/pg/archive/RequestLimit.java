@@ -1,6 +1,6 @@
 package io.tamada.pg.archive;
 
-import io.tamada.pg.wal.WalQueue;
+import io.tamada.pg.format.WalQueue;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,9 +1,10 @@
 package io.tamada.pg.archive;
 
 import io.tamada.pg.config.file.RestoreGate;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerProcesses;
 import java.io.IOException;
 import java.util.List;
@@ -15,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 record RunningRequest(RestoreGate gate, OsProcess script, String file) {
 
     /// Returns null if there is none, or if it does not run through the [RestoreGate].
-    static @Nullable RunningRequest of(PostgresInstance instance) {
-        OsProcess startup = ServerProcesses.listedStartup(instance.postmaster);
+    static @Nullable RunningRequest of(DataDirectory data, Postmaster postmaster) {
+        OsProcess startup = ServerProcesses.listedStartup(postmaster);
         for (OsProcess child : startup == null ? List.<OsProcess>of() : startup.listedChildren()) {
             String file = RestoreGate.requestedBy(child.title());
             if (file != null) {
-                return new RunningRequest(new RestoreGate(instance.data), child, file);
+                return new RunningRequest(new RestoreGate(data), child, file);
             }
         }
         return null;

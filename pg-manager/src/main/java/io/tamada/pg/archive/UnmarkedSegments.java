@@ -8,41 +8,54 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalEnd;
+import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.wal.ArchiveCommands;
-import io.tamada.pg.wal.WalQueue;
+import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Marks the segments for archiving that a stopped primary has completed, but not marked.
 ///
 /// PostgreSQL writes a status file only after it has flushed the segment, and does not flush that
 /// file. So a crash or a power loss can leave a segment without one. A primary notices that only
 /// when it is about to remove the segment, and a standby removes it without archiving.
-public final class UnmarkedSegments {
+final class UnmarkedSegments {
 
     private static final System.Logger LOG = System.getLogger(UnmarkedSegments.class.getName());
 
-    private UnmarkedSegments() {}
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final ControlFile control;
+    private final ArchiveCommands commands;
+
+    UnmarkedSegments(
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            ControlFile control,
+            ArchiveCommands commands) {
+        this.settings = settings;
+        this.data = data;
+        this.control = control;
+        this.commands = commands;
+    }
 
     /// Does nothing unless the server was this member's primary. A failure is only logged, because
     /// it must not prevent a start.
-    public static void mark(PostgresInstance instance) throws InterruptedException {
-        WalQueue wal = new WalQueue(instance.data.walDirectory());
+    void mark() throws InterruptedException {
+        WalQueue wal = new WalQueue(data.walDirectory());
         try {
-            List<String> unmarked = find(instance, wal);
-            if (unmarked.isEmpty() || new ArchiveCommands(instance).isOff()) {
+            List<String> unmarked = find(wal);
+            if (unmarked.isEmpty() || commands.isOff()) {
                 return;
             }
             for (String name : unmarked) {
-                DurableFiles.write(
-                        wal.ready(name), "", DurableFiles.permissionsIn(instance.data.root()));
+                DurableFiles.write(wal.ready(name), "", DurableFiles.permissionsIn(data.root()));
             }
         } catch (IOException e) {
             LOG.log(
@@ -52,30 +65,26 @@ public final class UnmarkedSegments {
         }
     }
 
-    private static List<String> find(PostgresInstance instance, WalQueue wal)
-            throws IOException, InterruptedException {
-        ControlData control = instance.control.read(Binaries.QUICK);
-        if (control == null
-                || !control.state().wasPrimary()
-                || instance.data.hasBackupLabel()
-                || StartRecord.isOfAnother(instance.data, instance.settings.name)) {
+    private List<String> find(WalQueue wal) throws IOException, InterruptedException {
+        ControlData state = control.read(Binaries.QUICK);
+        if (state == null
+                || !state.state().wasPrimary()
+                || data.hasBackupLabel()
+                || StartRecord.isOfAnother(data, settings.get().name)) {
             return List.of();
         }
-        Timeline timeline = control.latestTimeline();
+        Timeline timeline = state.latestTimeline();
         String prefix = String.format(Locale.ROOT, "%08X", timeline.value());
         Set<String> statuses =
                 Set.copyOf(DataDirectory.names(wal.statuses(), name -> name.startsWith(prefix)));
         // Without any status file, this timeline is not archived.
-        ControlFile.Read read =
-                statuses.isEmpty() ? null : instance.control.readAll(Binaries.QUICK);
+        ControlFile.Read read = statuses.isEmpty() ? null : control.readAll(Binaries.QUICK);
         if (read == null) {
             return List.of();
         }
-        Lsn checkpoint = control.checkpoint();
+        Lsn checkpoint = state.checkpoint();
         Lsn known =
-                Lsn.max(
-                        checkpoint,
-                        Objects.requireNonNullElse(control.minRecoveryEnd(), checkpoint));
+                Lsn.max(checkpoint, Objects.requireNonNullElse(state.minRecoveryEnd(), checkpoint));
         Lsn end =
                 new WalEnd(wal.directory(), timeline, read.segmentSize(), read.pageSize())
                         .after(known);

@@ -6,7 +6,7 @@ import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
-import io.tamada.pg.archive.Backlog;
+import io.tamada.pg.archive.Archive;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Signal;
@@ -101,10 +101,10 @@ public final class ConfigWriter {
         ClusterSettings cluster = memory.ordered.cluster();
         ConfigGate.Choice choice = gate.choose(instance, cluster, role);
         // A standby removes old segments whether or not they are archived.
-        keepsWal = standby && new Backlog(instance).needsWal();
+        keepsWal = standby && Archive.needsWal(instance.data, instance.settings.name);
         ServerConfig config =
                 keepsWal
-                        ? choice.config().with(Backlog.retention(instance.programs.version()))
+                        ? choice.config().with(Archive.retention(instance.programs.version()))
                         : choice.config();
         Parameters parameters =
                 new Parameters(config.parameters(), PendingRestart.NONE, List.of())
@@ -162,7 +162,7 @@ public final class ConfigWriter {
                         upstream,
                         leading);
         return TargetTimeline.asStarted(
-                instance, login.usable(instance, upstream, gate.usable(wanted)));
+                instance.files, login.usable(instance, upstream, gate.usable(wanted)));
     }
 
     public void writeAll(PostgresInstance instance, Plan plan, @Nullable RecoverySettings recovery)

@@ -121,7 +121,7 @@ public final class Configuration implements AutoCloseable {
             }
             RecoverySettings targeted =
                     standby && recovery != null && control != null
-                            ? target.forStart(instance, gate.usable(recovery), control.control())
+                            ? target.forStart(gate.usable(recovery), control.control())
                             : recovery;
             instance.files.writeRecoveryMarks(targeted, standby, version);
             if (recovery == null) {

@@ -31,7 +31,6 @@ import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.timeline.HistoryFiles;
-import io.tamada.pg.timeline.OwnWal;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -53,7 +52,6 @@ public final class ServerStateProbe {
     private final TimeSource time;
     private final ServerRuntimeState memory;
     private final SqlProbe probe = new SqlProbe();
-    private final OwnWal ownWal = new OwnWal();
     private final Changes changes;
     private final MissingWalDetector walDetector;
     private final SlotProof slotProof;
@@ -390,7 +388,7 @@ public final class ServerStateProbe {
                 facts.received().isZero()
                         && timeline != null
                         && (restoresFromArchive(instance, facts) || facts.version() < 100_000)
-                        && ownWal.isReplayed(instance, timeline, facts.replayed());
+                        && instance.ownWal.isReplayed(timeline, facts.replayed());
         return new LocalPostgres.Standby(
                 server(facts, timeline),
                 hasReplayedOwn ? facts.replayed() : facts.received(),

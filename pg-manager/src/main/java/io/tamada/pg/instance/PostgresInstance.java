@@ -19,6 +19,7 @@ import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.timeline.OwnWal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -45,6 +46,7 @@ public final class PostgresInstance {
     public final Actions actions;
     public final Checkpointer checkpointer;
     public final ClosedStandby closed;
+    public final OwnWal ownWal;
     public final OrphanedProcesses orphans;
 
     public final KeptSession sql;
@@ -97,6 +99,7 @@ public final class PostgresInstance {
         actions = same.actions;
         checkpointer = same.checkpointer;
         closed = same.closed;
+        ownWal = same.ownWal;
         orphans = same.orphans;
     }
 
@@ -122,6 +125,7 @@ public final class PostgresInstance {
         logins = new Logins(current, data, postmaster, binaries, runner);
         sources = new SourceCheck(current, logins);
         checkpointer = new Checkpointer(data, postmaster, sql);
+        ownWal = new OwnWal(data, control, postmaster, files);
         closed = new ClosedStandby(data, control, postmaster, sql);
         orphans = new OrphanedProcesses(data, binaries, writers, actions);
     }

@@ -1,7 +1,7 @@
 package io.tamada.pg.rewind;
 
 import io.tamada.ha.port.TaskResult;
-import io.tamada.pg.archive.Backlog;
+import io.tamada.pg.archive.Archive;
 import io.tamada.pg.data.StartObstacles;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
@@ -57,7 +57,7 @@ public final class CrashRecovery {
                 argv.add("--config-file=" + instance.files.conf());
             }
             // A rewind needs the old WAL, and the archive gets its share later.
-            Backlog.retention(instance.programs.version())
+            Archive.retention(instance.programs.version())
                     .forEach((name, value) -> argv.addAll(List.of("-c", name + "=" + value)));
             argv.addAll(
                     List.of("-c", "archive_mode=on", "-c", "archive_command=false", "template1"));

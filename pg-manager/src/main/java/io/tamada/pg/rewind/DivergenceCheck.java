@@ -22,7 +22,6 @@ import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
-import io.tamada.pg.timeline.OwnWal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class DivergenceCheck {
 
     private final ServerRuntimeState memory;
-    private final OwnWal ownWal = new OwnWal();
 
     public DivergenceCheck(ServerRuntimeState memory) {
         this.memory = memory;
@@ -113,7 +111,7 @@ public final class DivergenceCheck {
             throws InterruptedException {
         try {
             String position = instance.sql.one("SELECT pg_last_wal_replay_lsn()");
-            return position != null && ownWal.isReplayed(instance, timeline, Lsn.parse(position));
+            return position != null && instance.ownWal.isReplayed(timeline, Lsn.parse(position));
         } catch (SQLException e) {
             return false;
         }

@@ -11,7 +11,7 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.archive.Delivery;
+import io.tamada.pg.archive.Archive;
 import io.tamada.pg.data.DataRemoval;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.data.StartObstacles;
@@ -29,7 +29,6 @@ import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.task.ServerStop;
 import io.tamada.pg.timeline.AbandonedWal;
-import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
@@ -71,13 +70,13 @@ public final class Rewind {
 
     private final ServerRuntimeState memory;
     private final ServerStop stop;
-    private final Delivery delivery;
+    private final Archive archive;
     private final DivergedWal diverged;
 
     public Rewind(
-            ServerRuntimeState memory, ServerStop stop, Delivery delivery, DivergedWal diverged) {
+            ServerRuntimeState memory, ServerStop stop, Archive archive, DivergedWal diverged) {
         this.diverged = diverged;
-        this.delivery = delivery;
+        this.archive = archive;
         this.memory = memory;
         this.stop = stop;
     }
@@ -119,7 +118,7 @@ public final class Rewind {
         }
 
         SourceHistory history = historyOf(instance, address);
-        String unarchived = delivery.rescue(instance, true, history);
+        String unarchived = archive.rescue(true, history);
         if (unarchived != null) {
             return new TaskResult.Failed(unarchived, true);
         }
@@ -259,7 +258,6 @@ public final class Rewind {
             RemovedWal removed)
             throws InterruptedException {
         PgVersion version = instance.programs.version();
-        ArchiveCommands archive = new ArchiveCommands(instance);
         String restore =
                 RecoverySettings.standby(
                                 instance.settings,
@@ -305,7 +303,11 @@ public final class Rewind {
                 break;
             }
             boolean restored =
-                    !restoresItself && !restore.isEmpty() && archive.restore(restore, m.group(1));
+                    !restoresItself
+                            && !restore.isEmpty()
+                            && instance.writers
+                                    .run(archive.restoring(restore, m.group(1)))
+                                    .succeeded();
             if (!restored && !removed.fetch(m.group(1))) {
                 break;
             }
@@ -342,7 +344,7 @@ public final class Rewind {
             throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                AbandonedWal.erase(instance, former);
+                AbandonedWal.erase(instance.data, instance.control, instance.actions, former);
                 instance.files.restoreBackups();
                 instance.files.markStandby(instance.programs.version());
                 Files.deleteIfExists(instance.data.file("promote"));

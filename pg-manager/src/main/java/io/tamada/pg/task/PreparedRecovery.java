@@ -46,7 +46,12 @@ final class PreparedRecovery {
         Upstream source = upstream.isNone() ? compared : upstream;
         try {
             if (isOnLaterTimeline(instance, source, upstream.isNone())) {
-                LeaderHistory.fetch(instance, source);
+                LeaderHistory.fetch(
+                        instance.settings,
+                        instance.data,
+                        instance.control,
+                        instance.logins,
+                        source);
                 return null;
             }
         } catch (SQLException e) {

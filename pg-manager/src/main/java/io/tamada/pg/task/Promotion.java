@@ -8,7 +8,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.archive.IncompleteSegments;
+import io.tamada.pg.archive.Archive;
 import io.tamada.pg.archive.PromotionArchive;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.instance.PostgresInstance;
@@ -24,7 +24,6 @@ import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.timeline.ResentSegment;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
@@ -51,7 +50,7 @@ public final class Promotion {
     private final Configuration configuration;
     private final Changes changes;
     private final TargetTimeline target;
-    private final PromotionArchive archive;
+    private final Archive archive;
 
     /// Restarts the standby without an upstream.
     @FunctionalInterface
@@ -65,7 +64,7 @@ public final class Promotion {
             Configuration configuration,
             Changes changes,
             TargetTimeline target,
-            PromotionArchive archive) {
+            Archive archive) {
         this.target = target;
         this.archive = archive;
         time = background.time();
@@ -88,7 +87,7 @@ public final class Promotion {
             return refused;
         }
 
-        try (PromotionArchive.Wait wait = archive.begin(instance)) {
+        try (PromotionArchive.Wait wait = archive.beginPromotion(instance.closed)) {
             if (!inRecovery(instance)) {
                 return promoted(instance);
             }
@@ -96,13 +95,11 @@ public final class Promotion {
                 throw new InterruptedException();
             }
             ResentSegment.complete(instance.data);
-            new HistoryFiles(instance.data)
-                    .skip(instance, task.skipped(), Deadline.after(time, wait.limit()));
-            if (!joinOrLeaveOut(instance, task.skipped(), wait, restart)) {
+            wait.skip(task.skipped());
+            if (!joinOrLeaveOut(task.skipped(), wait, restart)) {
                 return new TaskResult.Failed(
                         "could not restart the standby on its own timeline: not promoted", true);
             }
-            new IncompleteSegments(instance.data).beforePromotion();
             wait.open();
             refused = order(instance, task.lease());
             if (refused != null) {
@@ -129,13 +126,10 @@ public final class Promotion {
     ///
     /// @return false if that restart has failed
     private boolean joinOrLeaveOut(
-            PostgresInstance instance,
-            List<Timeline> later,
-            PromotionArchive.Wait wait,
-            Restart restart)
+            List<Timeline> later, PromotionArchive.Wait wait, Restart restart)
             throws SQLException, InterruptedException {
         try {
-            while (target.pinForPromotion(instance, later)) {
+            while (target.pinForPromotion(later)) {
                 if (!wait.mayDeliver()) {
                     return restart.run().succeeded();
                 }
@@ -223,7 +217,7 @@ public final class Promotion {
         changes.notifyListeners();
         // Apply role-specific configuration in the background, so that clients need not wait.
         configuring.request(() -> {
-            new IncompleteSegments(instance.data).afterPromotion();
+            archive.afterPromotion();
             configuration.catchUp(instance);
         });
         return TaskResult.success();

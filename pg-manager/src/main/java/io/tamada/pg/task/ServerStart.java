@@ -5,9 +5,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.archive.ArchiveRequests;
-import io.tamada.pg.archive.Backlog;
-import io.tamada.pg.archive.UnmarkedSegments;
+import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.data.CopyMark;
 import io.tamada.pg.data.StartObstacles;
@@ -50,7 +48,7 @@ public final class ServerStart {
     private final ServerRuntimeState memory;
     private final Configuration configuration;
     private final Changes changes;
-    private final ArchiveRequests requests;
+    private final Archive archive;
 
     /// The role in which the server starts.
     public sealed interface Mode {
@@ -70,8 +68,8 @@ public final class ServerStart {
             ServerRuntimeState memory,
             Configuration configuration,
             Changes changes,
-            ArchiveRequests requests) {
-        this.requests = requests;
+            Archive archive) {
+        this.archive = archive;
         this.time = time;
         this.memory = memory;
         this.configuration = configuration;
@@ -149,7 +147,7 @@ public final class ServerStart {
             if (process == null) {
                 return died(log);
             }
-            requests.launched(instance, process);
+            archive.launched(process);
             return awaitReady(instance, process, log, by);
         } catch (IOException e) {
             return blocked(e, fence);
@@ -171,19 +169,24 @@ public final class ServerStart {
         memory.files.rewriteBegins();
         return switch (mode) {
             case Mode.Primary() -> {
-                UnmarkedSegments.mark(instance);
+                archive.beforePrimaryStart();
                 memory.role.becomesPrimary();
                 yield configuration.writeForStart(instance, MemberRole.PRIMARY, null, false);
             }
             case Mode.Standby(Upstream upstream, boolean leading) -> {
                 ServerRole.Source source = new ServerRole.Source(upstream, leading);
-                new Backlog(instance).record();
+                archive.beforeStandbyStart();
                 new CopyMark(instance.data).keep();
-                AbandonedWal.erase(instance, Map.of());
+                AbandonedWal.erase(instance.data, instance.control, instance.actions, Map.of());
                 if (instance.data.hasBackupLabel()
                         && RecoverySettings.readsArchive(
                                 instance.settings, memory.ordered.cluster())) {
-                    LeaderHistory.fetch(instance, upstream);
+                    LeaderHistory.fetch(
+                            instance.settings,
+                            instance.data,
+                            instance.control,
+                            instance.logins,
+                            upstream);
                 }
                 memory.role.startsAsStandby(source);
                 yield configuration.writeForStart(

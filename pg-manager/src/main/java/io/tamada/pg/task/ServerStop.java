@@ -10,6 +10,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.Archive;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
@@ -55,12 +56,18 @@ public final class ServerStop {
     private static final Duration NOTICE = Duration.ofMinutes(5);
 
     private final TimeSource time;
+    private final Archive archive;
     private final ServerRuntimeState memory;
     private final Changes changes;
     private final RoleCallbacks callbacks;
 
     public ServerStop(
-            TimeSource time, ServerRuntimeState memory, Changes changes, RoleCallbacks callbacks) {
+            TimeSource time,
+            ServerRuntimeState memory,
+            Changes changes,
+            RoleCallbacks callbacks,
+            Archive archive) {
+        this.archive = archive;
         this.time = time;
         this.memory = memory;
         this.changes = changes;
@@ -231,7 +238,7 @@ public final class ServerStop {
     private boolean signalAndWait(PostgresInstance instance, OsProcess process, How how)
             throws InterruptedException {
         if (how.mode() == Mode.FAST) {
-            ShutdownWatch watch = new ShutdownWatch(instance, time, how);
+            ShutdownWatch watch = new ShutdownWatch(instance, archive, time, how);
             instance.postmaster.shutDown(process, Signal.INT);
             boolean gone = awaitGone(instance, process, how.timeout(), watch);
             Problem notice = watch.notice();

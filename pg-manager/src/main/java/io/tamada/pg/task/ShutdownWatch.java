@@ -3,6 +3,7 @@ package io.tamada.pg.task;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.Archive;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
@@ -10,8 +11,6 @@ import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.SqlProbe;
-import io.tamada.pg.wal.ArchiveCommands;
-import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -56,6 +55,7 @@ final class ShutdownWatch {
     private final Map<Long, String> logicalSlots;
     private final ProgressMeter meter;
     private final TimeSource time;
+    private final Archive archive;
     private final ServerStop.Remainder remainder;
 
     /// How much longer the sender of a standby may stall. Another site that is cut off cannot fetch
@@ -71,7 +71,8 @@ final class ShutdownWatch {
     private boolean archiverHandled;
 
     /// Must be created before the server is signalled, while it still accepts queries.
-    ShutdownWatch(PostgresInstance instance, TimeSource time, ServerStop.How how) {
+    ShutdownWatch(PostgresInstance instance, Archive archive, TimeSource time, ServerStop.How how) {
+        this.archive = archive;
         this.time = time;
         remainder = how.remainder();
         senderGrace =
@@ -174,16 +175,8 @@ final class ShutdownWatch {
         return switch (remainder) {
             case THIS_RUN -> false;
             case NEXT_RUN -> true;
-            case AGENT -> agentCanArchive();
+            case AGENT -> archive.canDeliver();
         };
-    }
-
-    private boolean agentCanArchive() throws InterruptedException {
-        try {
-            return !new ArchiveCommands(instance).command().isEmpty();
-        } catch (IOException _) {
-            return false;
-        }
     }
 
     private boolean isLogical(OsProcess sender) {

@@ -4,12 +4,13 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.action.Action;
+import io.tamada.pg.action.Actions;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.wal.WalQueue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -19,8 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// Erases the abandoned WAL that `pg_rewind` leaves in the WAL directory.
@@ -37,24 +40,32 @@ public final class AbandonedWal {
     /// Does nothing unless the data was rewound and has not been started since. Can be repeated.
     ///
     /// @param former the [#beginnings] of the data before the rewind; empty if they are unknown
-    public static void erase(PostgresInstance instance, Map<Timeline, Lsn> former)
+    public static void erase(
+            DataDirectory data, ControlFile controlFile, Actions actions, Map<Timeline, Lsn> former)
             throws IOException, InterruptedException {
-        DataDirectory data = instance.data;
         if (!data.hasBackupLabel()
                 || !Files.readAllLines(data.file("backup_label"), StandardCharsets.ISO_8859_1)
                         .contains("BACKUP METHOD: pg_rewind")) {
             return;
         }
-        ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
+        ControlFile.Read control = controlFile.readAll(Binaries.QUICK);
         TimelineHistory history =
                 control == null ? null : data.history(control.control().latestTimeline());
         if (control != null && history != null) {
-            erase(data, control.segmentSize(), control.control().latestTimeline(), history, former);
+            Timeline latest = control.control().latestTimeline();
+            var _ =
+                    actions.perform(
+                            Action.ERASE_ABANDONED_WAL,
+                            "pg_rewind has left WAL that timeline "
+                                    + latest.value()
+                                    + " does not continue",
+                            () -> erase(data, control.segmentSize(), latest, history, former));
         }
     }
 
     /// @param history that of `latest`, the source's timeline
-    static void erase(
+    /// @return the segments that were deleted or cut
+    static List<String> erase(
             DataDirectory data,
             long size,
             Timeline latest,
@@ -62,6 +73,7 @@ public final class AbandonedWal {
             Map<Timeline, Lsn> former)
             throws IOException {
         Map<Timeline, Lsn> present = beginnings(latest, history);
+        List<String> erased = new ArrayList<>();
         WalQueue wal = new WalQueue(data.walDirectory());
         for (String name : DataDirectory.names(wal.directory(), _ -> true)) {
             WalSegment segment = WalSegment.parse(name, size);
@@ -75,11 +87,14 @@ public final class AbandonedWal {
             if (valid == 0) {
                 Files.deleteIfExists(wal.ready(name));
                 Files.delete(wal.file(name));
+                erased.add(name);
             } else if (valid < size && !endsWithZeros(wal.file(name), valid)) {
                 cut(wal, name, valid, size);
+                erased.add(name);
             }
         }
         DurableFiles.sync(wal.directory());
+        return erased;
     }
 
     private static long validBytes(WalSegment segment, Timeline latest, TimelineHistory history) {

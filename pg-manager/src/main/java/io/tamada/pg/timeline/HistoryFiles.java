@@ -4,18 +4,13 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.ha.time.Deadline;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
-import io.tamada.pg.wal.ArchiveCommands;
-import io.tamada.pg.wal.Spool;
+import io.tamada.pg.format.WalQueue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +39,11 @@ public final class HistoryFiles {
         return String.format(Locale.ROOT, "%08X.history", timeline);
     }
 
-    private Path file(int timeline) {
+    public Path file(int timeline) {
         return directory().resolve(name(timeline));
     }
 
-    boolean exists(int timeline) {
+    public boolean exists(int timeline) {
         return Files.exists(file(timeline));
     }
 
@@ -119,33 +114,6 @@ public final class HistoryFiles {
                         .orElse(null);
     }
 
-    /// Makes the next promotion pass over these numbers.
-    ///
-    /// Their files are archived too, because a recovery from the archive would otherwise stop
-    /// counting at the gap and miss every later timeline.
-    ///
-    /// @param by the end of the wait for the archive
-    public void skip(PostgresInstance instance, List<Timeline> timelines, Deadline by)
-            throws IOException, InterruptedException {
-        for (Timeline timeline : timelines) {
-            int number = timeline.value();
-            boolean archived =
-                    restore(
-                            instance,
-                            instance.files.writtenRecoverySetting("restore_command"),
-                            number,
-                            by.remaining());
-            if (!exists(number)) {
-                writePlaceholder(number);
-            }
-            if (!archived && !spool(instance, number)) {
-                Files.deleteIfExists(status(number, ".done"));
-                DurableFiles.write(
-                        status(number, ".ready"), "", DurableFiles.permissionsIn(data.root()));
-            }
-        }
-    }
-
     /// Makes the next promotion pass over the numbers after `own` that the archive has.
     public void take(int own, int highest) throws IOException {
         for (int number = own + 1; own > 0 && number <= highest; number++) {
@@ -155,64 +123,14 @@ public final class HistoryFiles {
         }
     }
 
-    /// The archive may have a file of this name and refuse another. The server's archiver would
-    /// then never get past it, so the agent delivers the file where it can.
-    private boolean spool(PostgresInstance instance, int timeline)
-            throws IOException, InterruptedException {
-        if (new ArchiveCommands(instance).command().isEmpty()) {
-            return false;
-        }
-        try {
-            Spool.of(instance).add(List.of(file(timeline)));
-            Files.deleteIfExists(status(timeline, ".ready"));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
-    private Path status(int timeline, String suffix) {
-        return directory().resolve("archive_status").resolve(file(timeline).getFileName() + suffix);
-    }
-
-    void writePlaceholder(int timeline) throws IOException {
+    public void writePlaceholder(int timeline) throws IOException {
         DurableFiles.write(file(timeline), PLACEHOLDER, DurableFiles.permissionsIn(data.root()));
     }
 
     void removePlaceholder(int timeline) throws IOException {
         if (exists(timeline) && !isReal(timeline)) {
-            Files.deleteIfExists(status(timeline, ".ready"));
+            Files.deleteIfExists(new WalQueue(directory()).ready(name(timeline)));
             Files.deleteIfExists(file(timeline));
-        }
-    }
-
-    /// Copies a history file from the archive.
-    ///
-    /// @return false if the archive does not have it or did not respond in time
-    boolean restore(PostgresInstance instance, String command, int timeline, Duration timeout)
-            throws IOException, InterruptedException {
-        if (command.isBlank() || !timeout.isPositive()) {
-            return false;
-        }
-        Path target = file(timeline);
-        Path temporary = target.resolveSibling(target.getFileName() + ".restoring");
-        try {
-            if (!new ArchiveCommands(instance)
-                            .fetch(
-                                    instance.runner,
-                                    command,
-                                    String.valueOf(target.getFileName()),
-                                    temporary,
-                                    timeout)
-                            .succeeded()
-                    || !Files.exists(temporary)) {
-                return false;
-            }
-            DurableFiles.write(
-                    target, Files.readAllBytes(temporary), DurableFiles.permissionsIn(data.root()));
-            return true;
-        } finally {
-            Files.deleteIfExists(temporary);
         }
     }
 

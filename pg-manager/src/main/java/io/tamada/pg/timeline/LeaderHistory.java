@@ -10,9 +10,10 @@ import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -43,16 +44,21 @@ public final class LeaderHistory {
 
     /// A failure is only logged: the archive usually has these files, and the data is compared with
     /// the leader's when the server runs.
-    public static void fetch(PostgresInstance instance, Upstream upstream)
+    public static void fetch(
+            ServerSettings settings,
+            DataDirectory data,
+            ControlFile controlFile,
+            Logins logins,
+            Upstream upstream)
             throws InterruptedException {
-        ServerAddress address = RecoverySettings.address(upstream, instance.settings);
+        ServerAddress address = RecoverySettings.address(upstream, settings);
         if (address == null) {
             return;
         }
         try {
-            ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
+            ControlFile.Read control = controlFile.readAll(Binaries.QUICK);
             if (control != null) {
-                fetch(instance, instance.logins.replication(address), control);
+                fetch(data, logins, logins.replication(address), control);
             }
         } catch (IOException | SQLException e) {
             LOG.log(
@@ -64,12 +70,11 @@ public final class LeaderHistory {
     }
 
     private static void fetch(
-            PostgresInstance instance, Sql.Target source, ControlFile.Read control)
+            DataDirectory data, Logins logins, Sql.Target source, ControlFile.Read control)
             throws IOException, SQLException, InterruptedException {
-        DataDirectory data = instance.data;
         Timeline own = control.control().latestTimeline();
         List<TimelineHistory.Switch> forks;
-        try (RemoteSession connection = instance.logins.open(source)) {
+        try (RemoteSession connection = logins.open(source)) {
             SourceHistory theirs = SourceHistory.read(connection);
             forks =
                     theirs.history().switches().stream()
@@ -94,7 +99,7 @@ public final class LeaderHistory {
         }
         if (forks.size() > 1) {
             // The local WAL may go on past the first fork. A stream has used up its connection.
-            try (RemoteSession connection = instance.logins.open(source)) {
+            try (RemoteSession connection = logins.open(source)) {
                 fetchFirstSegment(
                         data,
                         connection,

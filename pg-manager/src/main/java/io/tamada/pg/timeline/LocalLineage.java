@@ -8,7 +8,6 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PromotionRecord;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,14 +30,21 @@ public final class LocalLineage {
     /// A server that is this far into its timeline has received the first record.
     private static final long FIRST_RECORD_BYTES = 8192;
 
+    private final DataDirectory data;
+    private final Postmaster postmaster;
     private volatile @Nullable Run run;
     private volatile @Nullable Run saved;
 
     /// The lineage within one run of the server. A rewind or a clone may change it between runs.
     private record Run(Instant start, Lineage lineage) {}
 
+    public LocalLineage(DataDirectory data, Postmaster postmaster) {
+        this.data = data;
+        this.postmaster = postmaster;
+    }
+
     /// Returns the lineage of the probed server or data; unknown if its history file is missing.
-    public Lineage of(DataDirectory data, LocalPostgres seen) {
+    public Lineage of(LocalPostgres seen) {
         Timeline timeline = seen.timeline();
         LocalPostgres.Server server = seen.running();
         Run known = run;
@@ -75,7 +81,7 @@ public final class LocalLineage {
         if (history == null) {
             return Lineage.UNKNOWN;
         }
-        long segmentSize = new HistoryFiles(data).segmentSize();
+        long segmentSize = data.segmentSize();
         Lineage stored = stored(data);
         List<Lineage.Promotion> promotions = new ArrayList<>();
         Lsn start = Lsn.ZERO;
@@ -117,27 +123,27 @@ public final class LocalLineage {
 
     /// Saves the lineage of a running server that has been promoted at least once. This waits for
     /// the disk, so the probing thread does not call it.
-    public void save(PostgresInstance instance) {
+    public void save() {
         Run known = run;
         if (known == null || known.equals(saved) || known.lineage().timeline() == 1) {
             return;
         }
-        Postmaster.Running running = instance.postmaster.find();
+        Postmaster.Running running = postmaster.find();
         if (running == null || running.fault() != null) {
             return;
         }
         saved = known;
         try {
             DurableFiles.write(
-                    instance.data.file(FILE),
+                    data.file(FILE),
                     known.lineage() + "\n",
-                    DurableFiles.permissionsIn(instance.data.root()));
+                    DurableFiles.permissionsIn(data.root()));
         } catch (IOException e) {
             saved = null;
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Could not write {0}: {1}",
-                    instance.data.file(FILE),
+                    data.file(FILE),
                     e.toString());
         }
     }

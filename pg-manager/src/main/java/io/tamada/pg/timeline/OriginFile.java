@@ -4,9 +4,9 @@ import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.server.Postmaster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,12 +23,16 @@ public final class OriginFile {
     private static final String AUTHORIZED = "authorized ";
     private static final String UNAUTHORIZED = "unauthorized ";
 
+    private final DataDirectory data;
+    private final Postmaster postmaster;
     private final AtomicReference<@Nullable TimelineOrigin> unsaved = new AtomicReference<>();
     private volatile @Nullable TimelineOrigin current;
     private final Job job;
     private boolean failing;
 
-    public OriginFile(Background background) {
+    public OriginFile(Background background, DataDirectory data, Postmaster postmaster) {
+        this.data = data;
+        this.postmaster = postmaster;
         job = background.job("timeline-origin");
     }
 
@@ -37,7 +41,7 @@ public final class OriginFile {
     }
 
     /// Reads the file again, because the data may have been replaced.
-    public void refresh(DataDirectory data) {
+    public void refresh() {
         TimelineOrigin waiting = unsaved.get();
         current = waiting != null ? waiting : read(data);
     }
@@ -55,33 +59,33 @@ public final class OriginFile {
     }
 
     /// Writes in the background, so that the HA cycle does not wait for the disk.
-    public void store(PostgresInstance instance, TimelineOrigin origin) {
+    public void store(TimelineOrigin origin) {
         unsaved.set(origin);
         current = origin;
-        job.request(() -> flush(instance));
+        job.request(this::flush);
     }
 
     /// Completes a write. After a failure, the engine finds the old content and stores it again.
-    public synchronized void flush(PostgresInstance instance) {
+    public synchronized void flush() {
         TimelineOrigin origin = unsaved.get();
         if (origin == null) {
             return;
         }
         try {
-            if (instance.data.hasData() && instance.postmaster.fault() == null) {
+            if (data.hasData() && postmaster.fault() == null) {
                 DurableFiles.write(
-                        instance.data.file(FILE),
+                        data.file(FILE),
                         (origin.authorized() ? AUTHORIZED : UNAUTHORIZED)
                                 + origin.promotion()
                                 + "\n",
-                        DurableFiles.permissionsIn(instance.data.root()));
+                        DurableFiles.permissionsIn(data.root()));
             }
             failing = false;
         } catch (IOException e) {
             LOG.log(
                     failing ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
                     "Could not write {0}: {1}",
-                    instance.data.file(FILE),
+                    data.file(FILE),
                     e.toString());
             failing = true;
         } finally {

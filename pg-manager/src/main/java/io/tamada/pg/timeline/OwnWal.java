@@ -2,10 +2,12 @@ package io.tamada.pg.timeline;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalEnd;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerProcesses;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,19 +24,30 @@ public final class OwnWal {
     /// The end of the WAL when this recovery was first examined on this timeline.
     private record End(OsProcess startup, Timeline timeline, Lsn position) {}
 
+    private final DataDirectory data;
+    private final ControlFile control;
+    private final Postmaster postmaster;
+    private final ConfigFiles files;
     private volatile @Nullable End known;
+
+    public OwnWal(
+            DataDirectory data, ControlFile control, Postmaster postmaster, ConfigFiles files) {
+        this.data = data;
+        this.control = control;
+        this.postmaster = postmaster;
+        this.files = files;
+    }
 
     /// @param timeline the one that is being replayed
     /// @return false also if that is unknown
-    public boolean isReplayed(PostgresInstance instance, Timeline timeline, Lsn replayed)
-            throws InterruptedException {
-        OsProcess startup = ServerProcesses.listedStartup(instance.postmaster);
+    public boolean isReplayed(Timeline timeline, Lsn replayed) throws InterruptedException {
+        OsProcess startup = ServerProcesses.listedStartup(postmaster);
         if (startup == null) {
             return false;
         }
         End end = known;
         if (end == null || !end.startup().equals(startup) || !end.timeline().equals(timeline)) {
-            Lsn position = read(instance, timeline, replayed);
+            Lsn position = read(timeline, replayed);
             if (position == null) {
                 return false;
             }
@@ -44,27 +57,26 @@ public final class OwnWal {
         return !replayed.isBefore(end.position());
     }
 
-    private static @Nullable Lsn read(PostgresInstance instance, Timeline timeline, Lsn replayed)
-            throws InterruptedException {
-        ControlFile.Read control = instance.control.recent(CONTROL_WAIT);
-        if (control == null) {
+    private @Nullable Lsn read(Timeline timeline, Lsn replayed) throws InterruptedException {
+        ControlFile.Read layout = control.recent(CONTROL_WAIT);
+        if (layout == null) {
             return null;
         }
         try {
             // A recovery that is kept on one timeline never reads a later one.
-            String target = instance.files.writtenRecoverySetting("recovery_target_timeline");
+            String target = files.writtenRecoverySetting("recovery_target_timeline");
             int last =
                     target.matches("\\d{1,9}")
                             ? Integer.parseInt(target)
-                            : new HistoryFiles(instance.data).newestWithWal();
+                            : new HistoryFiles(data).newestWithWal();
             Lsn end = replayed;
             for (int number = timeline.value(); number <= last; number++) {
                 Lsn found =
                         new WalEnd(
-                                        instance.data.walDirectory(),
+                                        data.walDirectory(),
                                         Timeline.of(number),
-                                        control.segmentSize(),
-                                        control.pageSize())
+                                        layout.segmentSize(),
+                                        layout.pageSize())
                                 .after(end);
                 end = found == null ? end : Lsn.max(end, found);
             }

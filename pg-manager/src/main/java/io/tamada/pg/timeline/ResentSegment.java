@@ -53,7 +53,7 @@ public final class ResentSegment {
             int newest = files.newestWithWal();
             TimelineHistory history =
                     files.isReal(newest) ? data.effectiveHistory(Timeline.of(newest)) : null;
-            long size = history == null || history.isEmpty() ? 0 : files.segmentSize();
+            long size = history == null || history.isEmpty() ? 0 : data.segmentSize();
             if (history == null || Long.bitCount(size) != 1) {
                 return;
             }

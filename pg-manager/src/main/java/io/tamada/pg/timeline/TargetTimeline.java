@@ -7,9 +7,11 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.settings.RecoverySettings;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -46,6 +48,11 @@ public final class TargetTimeline {
     /// A standby with WAL of its own may be needed for an election, and asks again when it runs.
     private static final Duration RESTORE_BEFORE_START = Duration.ofSeconds(3);
 
+    private final DataDirectory data;
+    private final ConfigFiles files;
+    private final ClosedStandby closed;
+    private final HistorySource source;
+    private final HistoryFiles histories;
     private final TimeSource time;
     private final Job restoring;
     private volatile NavigableSet<Integer> cluster = new TreeSet<>();
@@ -65,7 +72,27 @@ public final class TargetTimeline {
 
     private boolean outdated;
 
-    public TargetTimeline(Background background) {
+    /// The archive, as a source of history files.
+    @FunctionalInterface
+    public interface HistorySource {
+        /// Copies a history file into the WAL directory.
+        ///
+        /// @return false if the archive does not have it or did not respond in time
+        boolean fetch(String restoreCommand, int timeline, Duration timeout)
+                throws IOException, InterruptedException;
+    }
+
+    public TargetTimeline(
+            Background background,
+            DataDirectory data,
+            ConfigFiles files,
+            ClosedStandby closed,
+            HistorySource source) {
+        this.data = data;
+        this.files = files;
+        this.closed = closed;
+        this.source = source;
+        histories = new HistoryFiles(data);
         time = background.time();
         stalledAfter = Deadline.after(time, STALLED);
         restoring = background.job("restore-history");
@@ -85,28 +112,26 @@ public final class TargetTimeline {
     }
 
     /// Returns the settings with which a stopped standby follows the cluster.
-    public RecoverySettings forStart(
-            PostgresInstance instance, RecoverySettings recovery, ControlData control)
+    public RecoverySettings forStart(RecoverySettings recovery, ControlData control)
             throws IOException, InterruptedException {
         int pinned = nextStart.getAndSet(0);
         if (pinned != 0) {
             return recovery.with(SETTING, Integer.toString(pinned));
         }
-        HistoryFiles files = new HistoryFiles(instance.data);
-        int own = ownTimeline(files, control);
+        int own = ownTimeline(control);
         fetch(
-                instance,
                 recovery.parameters().getOrDefault("restore_command", ""),
                 own,
-                instance.data.hasBackupLabel() ? RESTORE_TIMEOUT : RESTORE_BEFORE_START);
-        considered = files.newest(own);
-        Lsn fork = own == control.latestTimeline().value() ? files.forkOf(considered, own) : null;
+                data.hasBackupLabel() ? RESTORE_TIMEOUT : RESTORE_BEFORE_START);
+        considered = histories.newest(own);
+        Lsn fork =
+                own == control.latestTimeline().value() ? histories.forkOf(considered, own) : null;
         passed = fork != null && hasPassed(control, fork) ? considered : 0;
         if (passed != 0) {
             // PostgreSQL would refuse to start, and nobody could read what only this member has.
             return recovery.with(SETTING, Integer.toString(own));
         }
-        String target = choose(files, own);
+        String target = choose(own);
         if (!target.equals(LATEST)) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -119,10 +144,10 @@ public final class TargetTimeline {
 
     /// Received WAL is never ignored, because the DCS may be older than the data. But it must
     /// continue the data: a rewind can leave a segment of the timeline that it has abandoned.
-    private static int ownTimeline(HistoryFiles files, ControlData control) throws IOException {
+    private int ownTimeline(ControlData control) throws IOException {
         int replayed = control.latestTimeline().value();
-        int received = files.newestWithWal();
-        Lsn fork = files.forkOf(received, replayed);
+        int received = histories.newestWithWal();
+        Lsn fork = histories.forkOf(received, replayed);
         return fork != null && !hasPassed(control, fork) ? received : replayed;
     }
 
@@ -139,19 +164,18 @@ public final class TargetTimeline {
     ///
     /// @param skipped the timelines after the standby's own
     /// @return whether it must be restarted first
-    public boolean pinForPromotion(PostgresInstance instance, List<Timeline> skipped)
+    public boolean pinForPromotion(List<Timeline> skipped)
             throws SQLException, InterruptedException {
-        HistoryFiles files = new HistoryFiles(instance.data);
         int own = skipped.isEmpty() ? 0 : skipped.getFirst().value() - 1;
         List<Lsn> forks =
                 skipped.stream()
-                        .flatMap(later -> Stream.ofNullable(files.forkOf(later.value(), own)))
+                        .flatMap(later -> Stream.ofNullable(histories.forkOf(later.value(), own)))
                         .toList();
-        if (forks.isEmpty() || pinned(instance) == own) {
+        if (forks.isEmpty() || pinned(files) == own) {
             return false;
         }
         Lsn end =
-                instance.closed.position(
+                closed.position(
                         "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())");
         boolean lacksWal = forks.stream().anyMatch(end::isBefore);
         nextStart.set(lacksWal ? own : 0);
@@ -164,34 +188,33 @@ public final class TargetTimeline {
     }
 
     /// Returns the settings for a running standby, which keeps the target that it was started with.
-    public static RecoverySettings asStarted(PostgresInstance instance, RecoverySettings recovery) {
-        int pinned = pinned(instance);
+    public static RecoverySettings asStarted(ConfigFiles files, RecoverySettings recovery) {
+        int pinned = pinned(files);
         return pinned == 0 ? recovery : recovery.with(SETTING, Integer.toString(pinned));
     }
 
     /// Brings the history files after `own` up to date with the archive and the cluster.
-    private void fetch(PostgresInstance instance, String command, int own, Duration timeout)
+    private void fetch(String command, int own, Duration timeout)
             throws IOException, InterruptedException {
-        HistoryFiles files = new HistoryFiles(instance.data);
         for (int timeline = own + 1; ; timeline++) {
             if (!isForeign(timeline)) {
-                files.removePlaceholder(timeline);
+                histories.removePlaceholder(timeline);
             }
-            if (!files.exists(timeline) && !files.restore(instance, command, timeline, timeout)) {
+            if (!histories.exists(timeline) && !source.fetch(command, timeline, timeout)) {
                 return;
             }
             if (isForeign(timeline)) {
                 // The file may be removed from the archive, and the number then used by the
                 // cluster.
-                files.writePlaceholder(timeline);
+                histories.writePlaceholder(timeline);
             }
         }
     }
 
-    private String choose(HistoryFiles files, int own) {
-        int newest = files.newest(own);
+    private String choose(int own) {
+        int newest = histories.newest(own);
         int target = newest;
-        while (target > own && (isForeign(target) || !files.isReal(target))) {
+        while (target > own && (isForeign(target) || !histories.isReal(target))) {
             target--;
         }
         return target == newest ? LATEST : Integer.toString(target);
@@ -199,7 +222,7 @@ public final class TargetTimeline {
 
     /// Checks the target of a probed standby. If it needs a restart, the result does not show the
     /// configured upstream, so that the policy orders it again.
-    public LocalPostgres checked(PostgresInstance instance, LocalPostgres seen) {
+    public LocalPostgres checked(LocalPostgres seen) {
         boolean inRecovery =
                 seen instanceof LocalPostgres.Standby
                         || (seen instanceof LocalPostgres.Starting s && s.standby());
@@ -208,7 +231,7 @@ public final class TargetTimeline {
         }
         boolean streams = seen instanceof LocalPostgres.Standby standby && standby.isStreaming();
         Timeline own = seen.timeline();
-        outdated = inRecovery && !streams && own != null && isOutdated(instance, own.value());
+        outdated = inRecovery && !streams && own != null && isOutdated(own.value());
         return switch (seen) {
             case LocalPostgres.Standby s when outdated ->
                     new LocalPostgres.Standby(
@@ -231,50 +254,48 @@ public final class TargetTimeline {
         return outdated;
     }
 
-    private boolean isOutdated(PostgresInstance instance, int own) {
-        HistoryFiles files = new HistoryFiles(instance.data);
-        int pinned = pinned(instance);
+    private boolean isOutdated(int own) {
+        int pinned = pinned(files);
         if (pinned == 0) {
             // PostgreSQL may have chosen such a timeline already, and then never leaves it.
-            return knowsAbandoned(files, own)
+            return knowsAbandoned(own)
                     || (stalledAfter.hasPassed()
                             && IntStream.rangeClosed(
-                                            Math.max(own, considered) + 1, files.newest(own))
-                                    .anyMatch(t -> isForeign(t) && files.isReal(t)));
+                                            Math.max(own, considered) + 1, histories.newest(own))
+                                    .anyMatch(t -> isForeign(t) && histories.isReal(t)));
         }
         if (cluster.isEmpty() || cluster.higher(pinned) != null) {
-            fetchInBackground(instance, pinned);
+            fetchInBackground(pinned);
         }
-        return IntStream.rangeClosed(Math.max(pinned, passed) + 1, files.newest(pinned))
-                .anyMatch(t -> !isForeign(t) && files.isReal(t));
+        return IntStream.rangeClosed(Math.max(pinned, passed) + 1, histories.newest(pinned))
+                .anyMatch(t -> !isForeign(t) && histories.isReal(t));
     }
 
     /// Whether the standby has fetched the cluster's latest history file after that of a timeline
     /// which is not part of it.
-    private boolean knowsAbandoned(HistoryFiles files, int own) {
-        int newest = files.newest(own);
+    private boolean knowsAbandoned(int own) {
+        int newest = histories.newest(own);
         return newest > considered
                 && cluster.contains(newest)
-                && files.forkOf(newest, own) != null
+                && histories.forkOf(newest, own) != null
                 && IntStream.range(own + 1, newest)
-                        .anyMatch(t -> files.isReal(t) && files.forkOf(newest, t) == null);
+                        .anyMatch(t -> histories.isReal(t) && histories.forkOf(newest, t) == null);
     }
 
     /// A pinned server does not look for new timelines in the archive.
-    private void fetchInBackground(PostgresInstance instance, int pinned) {
+    private void fetchInBackground(int pinned) {
         restoring.poll(
                 RESTORE_INTERVAL,
                 () ->
                         fetch(
-                                instance,
-                                instance.files.writtenRecoverySetting("restore_command"),
+                                files.writtenRecoverySetting("restore_command"),
                                 pinned,
                                 RESTORE_TIMEOUT));
     }
 
     /// Returns the timeline in the configuration file; 0 if it is not a number.
-    private static int pinned(PostgresInstance instance) {
-        String value = instance.files.writtenRecoverySetting(SETTING);
+    private static int pinned(ConfigFiles files) {
+        String value = files.writtenRecoverySetting(SETTING);
         return value.matches("\\d{1,9}") ? Integer.parseInt(value) : 0;
     }
 }

@@ -5,7 +5,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.upgrade.MemberCheck;
 import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.ha.upgrade.UpgradeRecord;
-import io.tamada.pg.archive.Delivery;
+import io.tamada.pg.archive.Archive;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.DetachedLauncher;
@@ -302,7 +302,7 @@ final class UpgradeCheck {
 
     /// Nothing would deliver these files once the system identifier has changed.
     private void checkSpool() throws IOException, InterruptedException {
-        int waiting = Delivery.missedInSpool(instance);
+        int waiting = Archive.missedInSpool(instance.data, instance.control);
         if (waiting > 0) {
             problem(
                     waiting + " WAL files from before a change of roles are not archived",

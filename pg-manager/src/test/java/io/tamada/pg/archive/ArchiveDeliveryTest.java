@@ -15,13 +15,10 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.guard.Leases;
 import io.tamada.pg.instance.PostgresInstance;
-import io.tamada.pg.os.Background;
-import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.ServerLog;
-import io.tamada.pg.wal.Spool;
-import io.tamada.pg.wal.WalQueue;
 import io.tamada.testkit.internal.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -254,7 +251,7 @@ class ArchiveDeliveryTest extends ServerFixture {
 
         two.succeed(new PostgresTask.Reinitialize(one.upstream(), false));
 
-        assertThat(Spool.of(two.site()).size()).isZero();
+        assertThat(Spool.of(two.site().data, two.site().control).size()).isZero();
     }
 
     @Test
@@ -299,13 +296,11 @@ class ArchiveDeliveryTest extends ServerFixture {
         promote(two);
         awaitArchived(two, fill(two, 1));
         ManualTime time = new ManualTime();
-        ArchiveCheck check = new ArchiveCheck(new Background(time));
-        PostgresInstance instance = two.site();
+        ArchiveCheck check = TestArchive.check(two, time);
         BiFunction<LocalPostgres, Integer, List<Problem>> problems =
                 (seen, confirmed) -> {
                     time.advance(Duration.ofHours(1));
                     check.update(
-                            instance,
                             seen,
                             two.manager.facts().data().history(),
                             ClusterSettings.of(
@@ -467,26 +462,24 @@ class ArchiveDeliveryTest extends ServerFixture {
         String segment = fill(one, 1).getFirst();
         one.succeed(FAST);
         PostgresInstance site = one.site();
-        Spool.of(site).add(List.of(site.data.walDirectory().resolve(segment)));
+        Spool.of(site.data, site.control).add(List.of(site.data.walDirectory().resolve(segment)));
         LocalPostgres stopped = one.stopped();
         ManualTime time = new ManualTime();
         AtomicInteger rounds = new AtomicInteger();
 
-        try (Delivery delivery =
-                new Delivery(
-                        new Background(time), new OrderedSettings(), rounds::incrementAndGet)) {
+        try (Archive archive = TestArchive.of(one, time)) {
             TestServer.awaitTrue(
                     "a second round",
                     () -> {
                         time.advance(Duration.ofMillis(100));
-                        delivery.update(site, stopped);
+                        archive.maintain(stopped, rounds::incrementAndGet);
                         return rounds.get() > 0;
                     });
 
             time.advance(Duration.ofMinutes(1));
-            assertThat(delivery.problems()).isEmpty();
+            assertThat(archive.problems()).isEmpty();
             time.advance(Duration.ofMinutes(10));
-            assertThat(delivery.problems())
+            assertThat(archive.problems())
                     .extracting(problem -> problem.code().id())
                     .containsExactly("wal_not_archived");
         }

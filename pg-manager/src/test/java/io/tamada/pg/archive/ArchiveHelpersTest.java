@@ -8,7 +8,7 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.guard.Leases;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.wal.ArchiveCommands;
+import io.tamada.testkit.internal.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,11 +84,11 @@ class ArchiveHelpersTest extends ServerFixture {
                 .isZero();
 
         for (TestServer server : List.of(one, copy)) {
-            new Backlog(server.site()).record();
+            TestArchive.of(server, new ManualTime()).beforeStandbyStart();
         }
 
-        assertThat(new Backlog(one.site()).needsWal()).isTrue();
-        assertThat(new Backlog(copy.site()).needsWal()).isFalse();
+        assertThat(Archive.needsWal(one.site().data, one.site().settings.name)).isTrue();
+        assertThat(Archive.needsWal(copy.site().data, copy.site().settings.name)).isFalse();
     }
 
     @Test
@@ -115,8 +115,8 @@ class ArchiveHelpersTest extends ServerFixture {
         Path pid = folder.resolve("pid");
 
         assertThat(
-                        new ArchiveCommands(one.site())
-                                .tryRestore(
+                        Archive.tryRestore(
+                                        one.site().data,
                                         "sleep 600 & echo $! >" + pid + "; : >%p",
                                         "segment",
                                         TestServer.PATIENCE)

@@ -1,9 +1,9 @@
 package io.tamada.pg.config.trial;
 
+import io.tamada.pg.archive.Archive;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ public final class CommandTrial {
         }
         try {
             return CANNOT_RUN.contains(
-                    new ArchiveCommands(instance).tryRestore(command, ABSENT, TIMEOUT).exitCode());
+                    Archive.tryRestore(instance.data, command, ABSENT, TIMEOUT).exitCode());
         } catch (IOException e) {
             return lacksProgram(instance, command);
         }

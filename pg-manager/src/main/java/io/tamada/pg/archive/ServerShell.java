@@ -1,15 +1,15 @@
-package io.tamada.pg.wal;
+package io.tamada.pg.archive;
 
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.DetachedLauncher;
-import io.tamada.pg.server.ServerLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Prepares an `archive_command` or `restore_command` to run as the server would run it: in the
 /// data directory, with the server's environment, file mode mask and ignored `SIGPIPE`, and with
@@ -19,21 +19,18 @@ final class ServerShell {
 
     private ServerShell() {}
 
-    /// @param logged whether the output goes to the server's output file
+    /// @param log the file for its output; null to discard that
     static Command command(
-            PostgresInstance instance, String template, String name, Path file, boolean logged) {
+            DataDirectory data, String template, String name, Path file, @Nullable Path log) {
         // Relative where PostgreSQL passes it so: commands rarely quote the path.
-        Path root = instance.data.root();
+        Path root = data.root();
         String line =
                 ArchiveCommands.fill(
                         template,
                         name,
                         (file.startsWith(root) ? root.relativize(file) : file).toString());
         boolean group = DurableFiles.permissionsIn(root).contains(PosixFilePermission.GROUP_READ);
-        Path output =
-                logged && Files.isWritable(ServerLog.file(instance.settings, instance.data))
-                        ? ServerLog.file(instance.settings, instance.data)
-                        : NOWHERE;
+        Path output = log != null && Files.isWritable(log) ? log : NOWHERE;
         String script =
                 "%sumask %s; trap '' PIPE; exec /bin/sh -c \"$1\" </dev/null >>\"$2\" 2>&1"
                         .formatted(unset(), group ? "027" : "077");

@@ -1,7 +1,6 @@
-package io.tamada.pg.wal;
+package io.tamada.pg.format;
 
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.format.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

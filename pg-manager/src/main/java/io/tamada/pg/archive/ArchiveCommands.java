@@ -1,40 +1,63 @@
-package io.tamada.pg.wal;
+package io.tamada.pg.archive;
 
 import io.tamada.ha.model.internal.Values;
-import io.tamada.pg.data.DataRemoval;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.config.file.RestoreGate;
 import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.format.WalQueue;
+import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.ScratchDirectory;
+import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the server's `archive_command` and `restore_command` in its stead.
-public final class ArchiveCommands {
+final class ArchiveCommands {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("%([pfr%])");
 
     private static final System.Logger LOG = System.getLogger(ArchiveCommands.class.getName());
 
-    private final PostgresInstance instance;
-    private final Duration archiveTimeout;
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final ConfigFiles files;
+    private final Programs programs;
+    private final CommandRunner runner;
 
-    /// For a caller that something waits for: `archive_command` gets `pg_ctl_timeout`.
-    public ArchiveCommands(PostgresInstance instance) {
-        this(instance, instance.settings.startTimeout);
+    /// Null for `pg_ctl_timeout`, which suits a caller that something waits for.
+    private final @Nullable Duration archiveTimeout;
+
+    ArchiveCommands(
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            ConfigFiles files,
+            Programs programs,
+            CommandRunner runner,
+            @Nullable Duration archiveTimeout) {
+        this.settings = settings;
+        this.data = data;
+        this.files = files;
+        this.programs = programs;
+        this.runner = runner;
+        this.archiveTimeout = archiveTimeout;
     }
 
-    public ArchiveCommands(PostgresInstance instance, Duration archiveTimeout) {
-        this.instance = instance;
-        this.archiveTimeout = archiveTimeout;
+    ArchiveCommands with(CommandRunner other, @Nullable Duration timeout) {
+        return new ArchiveCommands(settings, data, files, programs, other, timeout);
     }
 
     /// Archives all WAL up to the shutdown checkpoint of the stopped server. PostgreSQL does not
@@ -42,28 +65,29 @@ public final class ArchiveCommands {
     /// promoted without it.
     ///
     /// @return null on success or if archiving is off, otherwise the reason
-    public @Nullable String archiveShutdownCheckpoint() throws IOException, InterruptedException {
+    @Nullable String archiveShutdownCheckpoint(ControlFile controlFile)
+            throws IOException, InterruptedException {
         if (!isOn()) {
             return null;
         }
         String command = command();
         if (command.isEmpty()) {
-            return instance.programs.configured(instance.files.conf(), "archive_library").isEmpty()
+            return programs.configured(files.conf(), "archive_library").isEmpty()
                     ? null
                     : "the agent cannot run archive_library";
         }
-        ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
+        ControlFile.Read control = controlFile.readAll(Binaries.QUICK);
         String segment =
                 control == null ? null : control.values().get("Latest checkpoint's REDO WAL file");
         if (control == null || segment == null || control.control().shutdown() == null) {
             return "PostgreSQL did not write a shutdown checkpoint";
         }
         // The segment must never be continued on this timeline.
-        instance.files.markStandby(instance.programs.version());
-        WalQueue wal = new WalQueue(instance.data.walDirectory());
+        files.markStandby(programs.version());
+        WalQueue wal = new WalQueue(data.walDirectory());
         for (String name :
                 Stream.concat(wal.waiting().stream(), Stream.of(segment)).distinct().toList()) {
-            String problem = archive(instance.runner, command, wal.file(name));
+            String problem = archive(command, wal.file(name));
             if (problem != null) {
                 return problem;
             }
@@ -73,18 +97,23 @@ public final class ArchiveCommands {
         return null;
     }
 
+    /// Whether the server's own archiver also runs in a standby.
+    boolean isAlways() throws IOException, InterruptedException {
+        return programs.configured(files.conf(), "archive_mode").equals("always");
+    }
+
     private boolean isOn() throws IOException, InterruptedException {
         return Set.of("on", "always").contains(asPrimary("archive_mode"));
     }
 
     /// False also if the configuration cannot be read.
-    public boolean isOff() throws IOException, InterruptedException {
+    boolean isOff() throws IOException, InterruptedException {
         return asPrimary("archive_mode").equals("off");
     }
 
     /// Returns the `archive_command`; empty if there is none, archiving is off or a library does
     /// it.
-    public String command() throws IOException, InterruptedException {
+    String command() throws IOException, InterruptedException {
         String command =
                 isOn() && asPrimary("archive_library").isEmpty()
                         ? asPrimary("archive_command")
@@ -94,9 +123,9 @@ public final class ArchiveCommands {
 
     /// A standby's files may have a value for its role that discards WAL.
     private String asPrimary(String name) throws IOException, InterruptedException {
-        String value = instance.settings.parameterOfPrimary(name);
+        String value = settings.get().parameterOfPrimary(name);
         if (value == null) {
-            return instance.programs.configured(instance.files.conf(), name);
+            return programs.configured(files.conf(), name);
         }
         return name.equals("archive_mode")
                 ? Values.bool(value).map(on -> on ? "on" : "off").orElse(value)
@@ -106,16 +135,15 @@ public final class ArchiveCommands {
     /// The result omits the command's output, because it is published and must contain no secrets.
     ///
     /// @return null on success
-    public @Nullable String archive(CommandRunner runner, String command, Path file)
-            throws InterruptedException {
+    @Nullable String archive(String command, Path file) throws InterruptedException {
         if (command.isEmpty()) {
             return "there is no archive_command that the agent could run";
         }
         CommandResult result =
                 runner.runInSession(
                         ServerShell.command(
-                                instance, command, String.valueOf(file.getFileName()), file, true),
-                        archiveTimeout);
+                                data, command, String.valueOf(file.getFileName()), file, log()),
+                        archiveTimeout != null ? archiveTimeout : settings.get().startTimeout);
         if (result.exitCode() == CommandResult.TIMED_OUT || result.exitCode() > 128) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -128,50 +156,58 @@ public final class ArchiveCommands {
                         .problem("archive_command for " + file.getFileName());
     }
 
-    public boolean restore(String command, String wal) throws InterruptedException {
-        return instance.writers
-                .run(
-                        ServerShell.command(
-                                instance,
-                                command,
-                                wal,
-                                instance.data.walDirectory().resolve(wal),
-                                true))
-                .succeeded();
+    private Path log() {
+        return ServerLog.file(settings.get(), data);
+    }
+
+    /// Returns the `restore_command` of the standby; empty if it has none.
+    String restoreCommand() {
+        return files.writtenRecoverySetting(RestoreGate.SETTING);
+    }
+
+    /// Returns the command that restores a segment into the WAL directory.
+    Command restoring(String command, String name) {
+        return ServerShell.command(data, command, name, data.walDirectory().resolve(name), log());
     }
 
     /// Whether this `restore_command` returns a file.
-    public boolean has(String command, String name) throws IOException, InterruptedException {
-        return tryRestore(command, name, instance.settings.startTimeout).succeeded();
+    boolean has(String command, String name) throws IOException, InterruptedException {
+        return ask(command, name).succeeded();
+    }
+
+    CommandResult ask(String command, String name) throws IOException, InterruptedException {
+        return tryRestore(data, command, name, settings.get().startTimeout);
     }
 
     /// Restores a file to a temporary directory, and deletes it. A command that leaves no file has
     /// failed.
-    public CommandResult tryRestore(String command, String name, Duration timeout)
+    static CommandResult tryRestore(
+            DataDirectory data, String command, String name, Duration timeout)
             throws IOException, InterruptedException {
-        Path directory = Files.createTempDirectory("tamada-trial-");
-        try {
-            Path file = directory.resolve(name);
-            CommandResult result = fetch(new CommandRunner(), command, name, file, timeout);
+        try (var scratch =
+                ScratchDirectory.in(
+                        Path.of(System.getProperty("java.io.tmpdir")), "tamada-trial-")) {
+            Path file = scratch.path().resolve(name);
+            CommandResult result =
+                    new CommandRunner()
+                            .runWithoutLeftovers(
+                                    ServerShell.command(data, command, name, file, null), timeout);
             return result.succeeded() && !Files.exists(file)
                     ? new CommandResult(1, "", "")
                     : result;
-        } finally {
-            DataRemoval.deleteTree(directory);
         }
     }
 
     /// Restores one file for the agent's own use. What the command leaves running would prefetch
     /// WAL that nobody reads, so it is ended.
-    public CommandResult fetch(
-            CommandRunner runner, String command, String name, Path file, Duration timeout)
+    CommandResult fetch(String command, String name, Path file, Duration timeout)
             throws InterruptedException {
         return runner.runWithoutLeftovers(
-                ServerShell.command(instance, command, name, file, false), timeout);
+                ServerShell.command(data, command, name, file, null), timeout);
     }
 
     /// `%p` is the path, `%f` the name, `%r` a WAL file older than any, `%%` a percent sign.
-    public static String fill(String command, String wal, String path) {
+    static String fill(String command, String wal, String path) {
         StringBuilder line = new StringBuilder();
         Matcher m = PLACEHOLDER.matcher(command);
         while (m.find()) {

@@ -1,9 +1,9 @@
-package io.tamada.pg.config.file;
+package io.tamada.pg.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.pg.config.file.RestoreGate;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.wal.ArchiveCommands;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -253,5 +253,11 @@ class RestoreGateTest {
         assertThat(gate.wrap(command)).isNotEqualTo(command);
         assertThat(gate.isBypassedBy(command, true)).isFalse();
         assertThat(gate.isBypassedBy(command, false)).as("from an included file").isTrue();
+    }
+
+    @Test
+    void placeholdersAreFilledAsPostgresFillsThem() {
+        assertThat(ArchiveCommands.fill("cp %p /a/%f; echo 100%% %r %x", "W", "/p$1"))
+                .isEqualTo("cp /p$1 /a/W; echo 100% 000000010000000000000001 %x");
     }
 }

@@ -1,10 +1,11 @@
-package io.tamada.pg.wal;
+package io.tamada.pg.archive;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,36 +16,37 @@ import java.util.List;
 /// Copies of files that wait for the archive. They are beside the data directory, where a rewind or
 /// a new clone leaves them, and apart by system identifier, so that they never reach the archive of
 /// another cluster.
-public final class Spool {
+final class Spool {
 
     private final Path root;
-    public final WalQueue queue;
+    final WalQueue queue;
 
-    public Spool(DataDirectory data, SystemId systemId) {
+    Spool(DataDirectory data, SystemId systemId) {
         root = root(data);
         queue = new WalQueue(root.resolve(systemId.value()));
     }
 
     /// Returns the spool for the present data.
-    public static Spool of(PostgresInstance instance) throws IOException, InterruptedException {
-        ControlData control = instance.control.read(Binaries.QUICK);
+    static Spool of(DataDirectory data, ControlFile controlFile)
+            throws IOException, InterruptedException {
+        ControlData control = controlFile.read(Binaries.QUICK);
         if (control == null) {
             throw new IOException("could not read the control file");
         }
-        return new Spool(instance.data, control.systemId());
+        return new Spool(data, control.systemId());
     }
 
     /// Returns the number of files that wait.
-    public int size() throws IOException {
+    int size() throws IOException {
         return queue.waiting().size();
     }
 
-    public static Path root(DataDirectory data) {
+    static Path root(DataDirectory data) {
         return data.root().resolveSibling(data.root().getFileName() + ".unarchived");
     }
 
     /// Copies files durably. They may take half of the free space.
-    public void add(List<Path> files) throws IOException {
+    void add(List<Path> files) throws IOException {
         DurableFiles.createDirectories(queue.statuses());
         if (files.stream().mapToLong(file -> file.toFile().length()).sum()
                 > root.toFile().getUsableSpace() / 2) {
@@ -61,7 +63,7 @@ public final class Spool {
         }
     }
 
-    public void remove(String name) throws IOException {
+    void remove(String name) throws IOException {
         Files.deleteIfExists(queue.file(name));
         Files.deleteIfExists(queue.ready(name));
         DurableFiles.sync(queue.directory());

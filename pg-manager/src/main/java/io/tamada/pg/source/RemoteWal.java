@@ -1,4 +1,4 @@
-package io.tamada.pg.wal;
+package io.tamada.pg.source;
 
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;

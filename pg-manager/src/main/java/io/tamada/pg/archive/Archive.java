@@ -1,0 +1,232 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.port.ArchiveNeed;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.format.SourceHistory;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.ServerRole;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.PgVersion;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Everything that the agent does with the WAL archive. Thread-safe.
+public final class Archive implements AutoCloseable {
+
+    private final DataDirectory data;
+    private final ControlFile control;
+    private final OrderedSettings ordered;
+    private final ArchiveCommands commands;
+    private final ArchivedHistory history;
+    private final UnmarkedSegments unmarked;
+    private final Delivery delivery;
+    private final ArchiveCheck check;
+    private final ArchiveSupply supply;
+    private final ArchiveRequests requests;
+    private final PromotionArchive promotions;
+
+    /// A task that removes the contents of the WAL directory.
+    @FunctionalInterface
+    public interface Replacement {
+        TaskResult run() throws InterruptedException;
+    }
+
+    /// @param runner the server's, whose commands count as the progress of a task
+    public Archive(
+            Background background,
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            ControlFile control,
+            Postmaster postmaster,
+            ConfigFiles files,
+            Programs programs,
+            CommandRunner runner,
+            Logins logins,
+            OrderedSettings ordered,
+            ServerRole role,
+            Actions actions) {
+        this.data = data;
+        this.control = control;
+        this.ordered = ordered;
+        commands = new ArchiveCommands(settings, data, files, programs, runner, null);
+        history = new ArchivedHistory(data, control, commands);
+        unmarked = new UnmarkedSegments(settings, data, control, commands);
+        delivery = new Delivery(background, settings, data, control, postmaster, commands, ordered);
+        check = new ArchiveCheck(background, settings, data, commands);
+        supply = new ArchiveSupply(background, data, commands);
+        requests =
+                new ArchiveRequests(
+                        background, settings, data, postmaster, commands, logins, ordered, role);
+        promotions =
+                new PromotionArchive(background, data, postmaster, commands, history, requests);
+    }
+
+    // Each cycle. These return immediately.
+
+    /// Starts the readings that are due.
+    ///
+    /// @param asked what the server itself has answered
+    /// @param seen the same, with what its files add
+    public void observe(LocalPostgres asked, LocalPostgres seen, @Nullable TimelineHistory own) {
+        supply.update(asked);
+        promotions.update(seen);
+        check.update(seen, own, ordered.cluster());
+    }
+
+    /// Watches a standby's requests, and delivers the WAL that is left from a change of roles.
+    ///
+    /// @param released called when [#needsWal] has become false
+    public void maintain(LocalPostgres seen, Runnable released) {
+        delivery.update(seen, released);
+        requests.update(seen);
+    }
+
+    public List<Problem> problems() {
+        return Stream.of(delivery.problems(), check.problems(), supply.problems())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    // Starts and promotions.
+
+    public void beforePrimaryStart() throws InterruptedException {
+        unmarked.mark();
+    }
+
+    /// Lists the WAL that the server has left unarchived as a primary.
+    public void beforeStandbyStart() throws IOException, InterruptedException {
+        delivery.record();
+    }
+
+    /// Whether a standby must keep its WAL, because some of it waits for the archive.
+    public static boolean needsWal(DataDirectory data, MemberName member) {
+        return new Backlog(data, member).needsWal();
+    }
+
+    /// Returns the parameter with which a server removes no WAL.
+    public static Map<String, String> retention(PgVersion version) {
+        return Backlog.retention(version);
+    }
+
+    public void launched(OsProcess postmaster) {
+        requests.launched(postmaster);
+    }
+
+    /// The standby has a new upstream.
+    public void follows() {
+        requests.follows();
+    }
+
+    public void expect(ArchiveNeed need) {
+        promotions.expect(need);
+    }
+
+    public PromotionArchive.Wait beginPromotion(ClosedStandby standby) {
+        return promotions.begin(standby);
+    }
+
+    public void afterPromotion() {
+        new IncompleteSegments(data).afterPromotion();
+    }
+
+    // Stops, and the replacement of the data.
+
+    /// Whether the agent can archive what the server's archiver leaves.
+    public boolean canDeliver() throws InterruptedException {
+        try {
+            return !commands.command().isEmpty();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// The server has shut down for a switchover, and may have left WAL to the agent.
+    public void handedOver() {
+        delivery.handedOver();
+    }
+
+    /// Archives all WAL of the stopped server, up to its shutdown checkpoint.
+    ///
+    /// @return null on success or if archiving is off, otherwise the reason
+    public @Nullable String deliverShutdownCheckpoint() throws IOException, InterruptedException {
+        return commands.archiveShutdownCheckpoint(control);
+    }
+
+    /// Runs a task while nothing is delivered in the background.
+    public TaskResult excluding(Replacement task) throws InterruptedException {
+        return delivery.excluding(task);
+    }
+
+    /// Gets the unarchived WAL of the stopped server out of the WAL directory. Called within
+    /// [#excluding].
+    ///
+    /// @param ofCluster false if the data may belong to another cluster
+    /// @param source the history that the data will follow; null if it is unknown
+    /// @return null if the WAL may be removed, otherwise the reason and its remedy
+    public @Nullable String rescue(boolean ofCluster, @Nullable SourceHistory source)
+            throws InterruptedException {
+        return delivery.rescue(ofCluster, source);
+    }
+
+    /// Counts the files beside the data directory that a restore of the cluster's history needs.
+    public static int missedInSpool(DataDirectory data, ControlFile control)
+            throws IOException, InterruptedException {
+        return Delivery.missedInSpool(data, control);
+    }
+
+    /// Archives what is left when the agent stops. It also works after [#close].
+    ///
+    /// @return why some WAL is not archived; null if all is
+    public @Nullable String finish() throws InterruptedException {
+        return delivery.finish();
+    }
+
+    // The user's restore_command.
+
+    /// Copies a history file into the WAL directory.
+    ///
+    /// @return false if the archive does not have it or did not respond in time
+    public boolean fetchHistory(String restoreCommand, int timeline, Duration timeout)
+            throws IOException, InterruptedException {
+        return history.fetch(restoreCommand, timeline, timeout);
+    }
+
+    /// Returns the command that restores a segment into the WAL directory.
+    public Command restoring(String restoreCommand, String segment) {
+        return commands.restoring(restoreCommand, segment);
+    }
+
+    /// Restores a file to a scratch directory. A command that leaves no file has failed.
+    public static CommandResult tryRestore(
+            DataDirectory data, String restoreCommand, String name, Duration timeout)
+            throws IOException, InterruptedException {
+        return ArchiveCommands.tryRestore(data, restoreCommand, name, timeout);
+    }
+
+    @Override
+    public void close() {
+        delivery.close();
+    }
+}

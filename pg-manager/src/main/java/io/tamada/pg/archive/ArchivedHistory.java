@@ -1,0 +1,92 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.ha.time.Deadline;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.WalQueue;
+import io.tamada.pg.timeline.HistoryFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// Exchanges timeline history files with the archive.
+final class ArchivedHistory {
+
+    private final DataDirectory data;
+    private final ControlFile control;
+    private final ArchiveCommands commands;
+    private final HistoryFiles local;
+
+    ArchivedHistory(DataDirectory data, ControlFile control, ArchiveCommands commands) {
+        this.data = data;
+        this.control = control;
+        this.commands = commands;
+        local = new HistoryFiles(data);
+    }
+
+    /// Copies a history file from the archive.
+    ///
+    /// @return false if the archive does not have it or did not respond in time
+    boolean fetch(String command, int timeline, Duration timeout)
+            throws IOException, InterruptedException {
+        if (command.isBlank() || !timeout.isPositive()) {
+            return false;
+        }
+        String name = HistoryFiles.name(timeline);
+        Path temporary = local.file(timeline).resolveSibling(name + ".restoring");
+        try {
+            if (!commands.fetch(command, name, temporary, timeout).succeeded()
+                    || !Files.exists(temporary)) {
+                return false;
+            }
+            DurableFiles.write(
+                    local.file(timeline),
+                    Files.readAllBytes(temporary),
+                    DurableFiles.permissionsIn(data.root()));
+            return true;
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    /// Makes the next promotion pass over these numbers.
+    ///
+    /// Their files are archived too, because a recovery from the archive would otherwise stop
+    /// counting at the gap and miss every later timeline.
+    ///
+    /// @param by the end of the wait for the archive
+    void skip(List<Timeline> timelines, Deadline by) throws IOException, InterruptedException {
+        WalQueue wal = new WalQueue(data.walDirectory());
+        for (Timeline timeline : timelines) {
+            int number = timeline.value();
+            String name = HistoryFiles.name(number);
+            boolean archived = fetch(commands.restoreCommand(), number, by.remaining());
+            if (!local.exists(number)) {
+                local.writePlaceholder(number);
+            }
+            if (!archived && !spool(wal, name)) {
+                Files.deleteIfExists(wal.statuses().resolve(name + ".done"));
+                DurableFiles.write(wal.ready(name), "", DurableFiles.permissionsIn(data.root()));
+            }
+        }
+    }
+
+    /// The archive may have a file of this name and refuse another. The server's archiver would
+    /// then never get past it, so the agent delivers the file where it can.
+    private boolean spool(WalQueue wal, String name) throws IOException, InterruptedException {
+        if (commands.command().isEmpty()) {
+            return false;
+        }
+        try {
+            Spool.of(data, control).add(List.of(wal.file(name)));
+            Files.deleteIfExists(wal.ready(name));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.TestServer;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.ServerRole;
+
+/// The archive of a test's server, apart from its manager and with a clock of its own.
+final class TestArchive {
+    private TestArchive() {}
+
+    static Archive of(TestServer server, TimeSource time) {
+        var site = server.site();
+        return new Archive(
+                new Background(time),
+                () -> site.settings,
+                site.data,
+                site.control,
+                site.postmaster,
+                site.files,
+                site.programs,
+                site.runner,
+                site.logins,
+                new OrderedSettings(),
+                new ServerRole(),
+                site.actions);
+    }
+
+    static ArchiveCheck check(TestServer server, TimeSource time) {
+        var site = server.site();
+        return new ArchiveCheck(
+                new Background(time),
+                () -> site.settings,
+                site.data,
+                new ArchiveCommands(
+                        () -> site.settings,
+                        site.data,
+                        site.files,
+                        site.programs,
+                        site.runner,
+                        null));
+    }
+}
