@@ -8,8 +8,8 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.port.internal.ServerListener;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.sql.Connection;
@@ -79,9 +79,9 @@ public final class Citus implements AutoCloseable {
         notifier = new CoordinatorNotifier(stores, relay, time, RETRY_DELAY);
     }
 
-    /// Returns a wrapper that adds Citus handling. Pass it to the engine instead of `postgres`.
-    public PostgresControl over(PostgresControl postgres) {
-        return new CitusPostgres(postgres, new MemberHooks());
+    /// Returns what follows the server of this member.
+    public ServerListener listener() {
+        return new CitusListener(new MemberHooks());
     }
 
     /// Attaches this object to a member. Call this before the member starts.
@@ -137,7 +137,7 @@ public final class Citus implements AutoCloseable {
     }
 
     /// The Citus actions that accompany the engine's tasks.
-    private final class MemberHooks implements CitusPostgres.Hooks {
+    private final class MemberHooks implements CitusListener.Hooks {
 
         @Override
         public List<Problem> problems() {

@@ -16,8 +16,9 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PlatformThreads;
-import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.port.internal.ListenedPostgres;
+import io.tamada.ha.port.internal.ServerListener;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
@@ -152,11 +153,16 @@ final class NodeWiring {
             parts.add(citus);
         }
 
-        PostgresControl addressed = live.addressing(server.control());
-        PostgresControl control = citus == null ? addressed : citus.over(addressed);
+        List<ServerListener> following = new ArrayList<>(List.of(live.listener()));
+        if (poolers != null) {
+            following.add(poolers.listener());
+        }
+        if (citus != null) {
+            following.add(citus.listener());
+        }
         UpgradablePostgres upgradable =
                 new UpgradablePostgres(
-                        poolers == null ? control : poolers.over(control), server, disk);
+                        new ListenedPostgres(server.control(), following), server, disk);
         HaAgent agent =
                 HaAgent.builder()
                         .scope(local.scope())

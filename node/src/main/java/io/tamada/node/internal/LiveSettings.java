@@ -9,9 +9,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.port.PostgresControl;
-import io.tamada.ha.port.internal.RelayedPostgres;
-import io.tamada.ha.time.Deadline;
+import io.tamada.ha.port.internal.ServerListener;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.rest.RestSettings;
@@ -174,15 +172,12 @@ public final class LiveSettings {
         address = manager::connUrl;
     }
 
-    /// Returns a control that makes the member's address follow the running server after each
-    /// probe.
-    public PostgresControl addressing(PostgresControl postgres) {
-        return new RelayedPostgres(postgres) {
+    /// Returns what makes the member's address follow the running server.
+    public ServerListener listener() {
+        return new ServerListener() {
             @Override
-            public LocalPostgres look(Deadline by) throws InterruptedException {
-                LocalPostgres seen = super.look(by);
+            public void observed(LocalPostgres seen) {
                 updateAddress();
-                return seen;
             }
         };
     }

@@ -10,7 +10,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PlatformThreads;
-import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.internal.ServerListener;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.rest.MemberRelay;
@@ -85,9 +85,9 @@ public final class Poolers implements AutoCloseable {
         clusterPause = new PoolerPause(this, settings, protocol, time);
     }
 
-    /// What the engine gets in place of its PostgreSQL.
-    public PostgresControl over(PostgresControl postgres) {
-        return new PausingPostgres(postgres, this, clusterPause, settings);
+    /// Returns what pauses the poolers around a planned stop of the server.
+    public ServerListener listener() {
+        return new PauseListener(this, clusterPause, settings);
     }
 
     /// Takes part from now on. To be called before the member starts.

@@ -7,6 +7,7 @@ import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.port.internal.ListenedPostgres;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
@@ -20,12 +21,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-class CitusPostgresTest {
+class CitusListenerTest {
 
     /// What it doesn't pass on, the server behind it would never be asked.
     @Test
     void everythingThatTheEngineAsksForIsPassedOn() {
-        assertThat(names(CitusPostgres.class)).containsAll(names(PostgresControl.class));
+        assertThat(names(ListenedPostgres.class)).containsAll(names(PostgresControl.class));
     }
 
     @Test
@@ -33,7 +34,8 @@ class CitusPostgresTest {
         TimeSource time = new SystemTime();
         IdlePostgres server = IdlePostgres.primary();
         List<String> told = new ArrayList<>();
-        CitusPostgres postgres = new CitusPostgres(server, new Cancelling(told));
+        PostgresControl postgres =
+                new ListenedPostgres(server, List.of(new CitusListener(new Cancelling(told))));
         assertThat(postgres.look(Deadline.after(time, Duration.ofSeconds(9))))
                 .isInstanceOf(LocalPostgres.Primary.class);
 
@@ -52,7 +54,7 @@ class CitusPostgresTest {
     }
 
     /// The stop is cancelled while the coordinator is told of it.
-    private record Cancelling(List<String> told) implements CitusPostgres.Hooks {
+    private record Cancelling(List<String> told) implements CitusListener.Hooks {
         @Override
         public void beforeStop() throws InterruptedException {
             told.add("stops");

@@ -1,21 +1,16 @@
 package io.tamada.citus;
 
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.port.internal.RelayedPostgres;
-import io.tamada.ha.time.Deadline;
+import io.tamada.ha.port.internal.ServerListener;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Wraps the PostgreSQL server of a Citus group. Runs the engine's tasks unchanged, and announces
-/// those that affect other groups.
-final class CitusPostgres extends RelayedPostgres {
+/// Announces the tasks of a Citus group that affect other groups.
+final class CitusListener implements ServerListener {
 
     /// Hooks around the engine's tasks.
     interface Hooks {
@@ -40,52 +35,43 @@ final class CitusPostgres extends RelayedPostgres {
     private final Hooks hooks;
     private volatile @Nullable LocalPostgres seen;
 
-    CitusPostgres(PostgresControl postgres, Hooks hooks) {
-        super(postgres);
+    CitusListener(Hooks hooks) {
         this.hooks = hooks;
     }
 
     @Override
-    public TaskResult run(PostgresTask task, TaskProgress progress) {
+    public TaskListener taskBegins(PostgresTask task) {
         boolean leads = seen instanceof LocalPostgres.Primary;
+        boolean pauses = leads && isPlannedStop(task);
         if (task instanceof PostgresTask.Promote) {
             hooks.beforePromotion();
         }
-        TaskResult result =
-                super.run(task, leads && isPlannedStop(task) ? announced(progress) : progress);
-        if (result.succeeded() && task instanceof PostgresTask.FinishBootstrap) {
-            result = hooks.afterBootstrap();
-        }
-        if (result.succeeded() && makesPrimary(task, leads)) {
-            hooks.afterPromotion();
-        }
-        return result;
-    }
-
-    /// Pauses queries only right before the stop signal: the preceding checkpoint may take long,
-    /// and a restart may be refused.
-    private TaskProgress announced(TaskProgress progress) {
-        return new TaskProgress() {
+        return new TaskListener() {
+            /// Not earlier: the preceding checkpoint may take long, and a restart may be refused.
             @Override
-            public void state(PostgresState state) {
-                progress.state(state);
-            }
-
-            @Override
-            public void detail(String text) {
-                progress.detail(text);
-            }
-
-            @Override
-            public void beforeStop() throws InterruptedException {
-                try {
-                    progress.beforeStop();
+            public void beforeStop(TaskProgress progress) throws InterruptedException {
+                if (pauses) {
                     hooks.beforeStop();
-                } catch (InterruptedException e) {
-                    // Cancelled: the server remains the primary.
-                    hooks.afterPromotion();
-                    throw e;
                 }
+            }
+
+            @Override
+            public void stopCancelled() {
+                if (pauses) {
+                    hooks.afterPromotion();
+                }
+            }
+
+            @Override
+            public TaskResult ended(TaskResult ofServer) {
+                TaskResult result =
+                        ofServer.succeeded() && task instanceof PostgresTask.FinishBootstrap
+                                ? hooks.afterBootstrap()
+                                : ofServer;
+                if (result.succeeded() && makesPrimary(task, leads)) {
+                    hooks.afterPromotion();
+                }
+                return result;
             }
         };
     }
@@ -122,14 +108,12 @@ final class CitusPostgres extends RelayedPostgres {
     }
 
     @Override
-    public LocalPostgres look(Deadline by) throws InterruptedException {
-        LocalPostgres now = super.look(by);
+    public void observed(LocalPostgres now) {
         seen = now;
-        return now;
     }
 
     @Override
-    public List<Problem> currentProblems() {
-        return Stream.concat(super.currentProblems().stream(), hooks.problems().stream()).toList();
+    public List<Problem> problems() {
+        return hooks.problems();
     }
 }

@@ -1,0 +1,51 @@
+package io.tamada.ha.port.internal;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskProgress;
+import io.tamada.ha.port.TaskResult;
+import java.util.List;
+
+/// A part of a member that follows what the engine sees of the server, and does to it.
+public interface ServerListener {
+
+    /// Follows one task, on its thread.
+    interface TaskListener {
+        TaskListener NONE = new TaskListener() {};
+
+        /// Called right before the stop signal, while the server still serves clients.
+        ///
+        /// @throws InterruptedException to cancel the stop
+        default void beforeStop(TaskProgress progress) throws InterruptedException {}
+
+        /// Called if the stop is cancelled at that point. The server keeps running.
+        default void stopCancelled() {}
+
+        /// Returns the result that the engine gets.
+        default TaskResult ended(TaskResult result) {
+            return result;
+        }
+    }
+
+    /// Called before each probe, on the engine's thread. Returns immediately.
+    default void probeBegins() {}
+
+    /// Called with the result of each probe, on the engine's thread. Returns immediately.
+    default void observed(LocalPostgres seen) {}
+
+    /// Called on any thread, also repeatedly with the same value. Returns immediately.
+    default void roleAnnounced(boolean leads) {}
+
+    default TaskListener taskBegins(PostgresTask task) {
+        return TaskListener.NONE;
+    }
+
+    /// Returns problems that become alarms of the member.
+    default List<Problem> problems() {
+        return List.of();
+    }
+
+    /// Called when the engine has released the lease, and has not closed the DCS yet.
+    default void engineStops() {}
+}
