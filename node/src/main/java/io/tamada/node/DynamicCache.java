@@ -13,8 +13,9 @@ import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.PostgresSettings;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.ServerRecord;
+import io.tamada.pg.settings.DynamicCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,8 +36,6 @@ final class DynamicCache implements AutoCloseable {
     /// The retry interval for a failed write. An HA event triggers an earlier retry.
     private static final long RETRY_SECONDS = 60;
 
-    private static final String HISTORY = "tamada.config.history";
-
     private final Path dataDir;
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile boolean closed;
@@ -49,7 +48,7 @@ final class DynamicCache implements AutoCloseable {
 
     private ConfigHistory readHistory() {
         try {
-            return ConfigHistory.parse(Input.text(dataDir.resolve(HISTORY)));
+            return ConfigHistory.parse(Input.text(SideFile.CONFIGURATION_HISTORY.of(dataDir)));
         } catch (IOException | JsonException e) {
             return ConfigHistory.EMPTY;
         }
@@ -66,7 +65,7 @@ final class DynamicCache implements AutoCloseable {
 
     /// Returns the saved configuration; empty if it is missing or invalid.
     Optional<ConfigDocument> read() {
-        Path file = dataDir.resolve(PostgresSettings.DYNAMIC_COPY);
+        Path file = SideFile.DYNAMIC_COPY.of(dataDir);
         try {
             if (!Files.exists(file)) {
                 return Optional.empty();
@@ -101,13 +100,11 @@ final class DynamicCache implements AutoCloseable {
                             if (ours
                                     && !current.root().isEmpty()
                                     && !current.equals(written)
-                                    && write(
-                                            PostgresSettings.DYNAMIC_COPY,
-                                            Json.compact(current.root()))) {
+                                    && writeCopy(current)) {
                                 written = current;
                             }
                             ConfigHistory seen = history(node);
-                            if (ours && !seen.equals(saved) && write(HISTORY, seen.text())) {
+                            if (ours && !seen.equals(saved) && writeHistory(seen)) {
                                 saved = seen;
                             }
                             boolean _ = wakeUps.tryAcquire(RETRY_SECONDS, TimeUnit.SECONDS);
@@ -130,20 +127,34 @@ final class DynamicCache implements AutoCloseable {
         return ConfigDocument.of(root);
     }
 
-    private boolean write(String name, String text) {
+    private boolean writeCopy(ConfigDocument configuration) {
+        return write(
+                SideFile.DYNAMIC_COPY,
+                _ -> DynamicCopy.write(dataDir, Json.compact(configuration.root())));
+    }
+
+    private boolean writeHistory(ConfigHistory seen) {
+        return write(
+                SideFile.CONFIGURATION_HISTORY,
+                path -> DurableFiles.write(path, seen.text(), DurableFiles.permissionsIn(dataDir)));
+    }
+
+    private interface Writer {
+        void write(Path path) throws IOException;
+    }
+
+    private boolean write(SideFile file, Writer writer) {
         if (!Files.exists(dataDir.resolve("PG_VERSION")) || ServerRecord.leadsElsewhere(dataDir)) {
             return false;
         }
         try {
-            boolean _ =
-                    DurableFiles.write(
-                            dataDir.resolve(name), text, DurableFiles.permissionsIn(dataDir));
+            writer.write(file.of(dataDir));
             return true;
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Failed to write {0}: {1}",
-                    dataDir.resolve(name),
+                    file.of(dataDir),
                     e.toString());
 
             return false;

@@ -34,7 +34,7 @@ import io.tamada.node.upgrade.LocalServer;
 import io.tamada.node.upgrade.UpgradablePostgres;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
-import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.upgrade.LocalUpgrade;
 import io.tamada.rest.MemberRelay;
 import io.tamada.rest.RestSettings;
@@ -262,7 +262,7 @@ final class NodeWiring {
     private DistributedConfigStore store(ClusterSettings settings, PostgresSettings postgres) {
         DcsProvider provider = providers.forSection(local.storeSection());
         DcsProvider.Context context = context(local, settings, local.name(), local.citusGroup());
-        if (Files.exists(postgres.dataDir().resolve(ServerSettings.DYNAMIC_COPY))) {
+        if (Files.exists(SideFile.DYNAMIC_COPY.of(postgres.dataDir()))) {
             return provider.reopen(context);
         }
         return postgres.restores() ? provider.openForRestore(context) : provider.open(context);

@@ -53,6 +53,7 @@ import io.tamada.pg.health.WalSpace;
 import io.tamada.pg.hooks.Callbacks;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.Job;
@@ -491,7 +492,7 @@ public final class PostgresManager implements PostgresControl {
     /// Returns the permanent slots while a bootstrap restores data that an agent has managed.
     private Set<String> restoredSlots(PostgresInstance now) {
         return memory.creation.isBootstrapping()
-                        && Files.exists(now.data.file(ServerSettings.RESTORED_DYNAMIC_COPY))
+                        && Files.exists(SideFile.RESTORED_DYNAMIC_COPY.of(now.data.root()))
                 ? memory.ordered.cluster().permanentSlots().keySet()
                 : Set.of();
     }

@@ -5,6 +5,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.data.IntentFile;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.ServerSettings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class PostgresSettings {
 
     /// The name of the file in the data directory that holds a copy of the dynamic configuration.
-    public static final String DYNAMIC_COPY = ServerSettings.DYNAMIC_COPY;
+    public static final String DYNAMIC_COPY = SideFile.DYNAMIC_COPY.fileName();
 
     private final ServerSettings server;
 

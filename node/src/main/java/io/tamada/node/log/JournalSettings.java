@@ -4,6 +4,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
+import io.tamada.pg.internal.SideFile;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,7 @@ public record JournalSettings(
         long fileNum = Values.integer(journal.at(files.leaf())).orElse(files.defaultValue());
         long defaultSize = chosen ? size.defaultValue() : BESIDE_DATA_BYTES;
         return new JournalSettings(
-                named != null ? named : dataDir.resolveSibling(dataDir.getFileName() + ".journal"),
+                named != null ? named : SideFile.JOURNAL.of(dataDir),
                 chosen,
                 mode < 0 || mode > 511 ? defaultMode : (int) mode,
                 (int) (files.allows(fileNum) ? fileNum : files.defaultValue()),

@@ -6,6 +6,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ final class ArchivedHistory {
             return false;
         }
         String name = HistoryFiles.name(timeline);
-        Path temporary = local.file(timeline).resolveSibling(name + ".restoring");
+        Path temporary = local.file(timeline).resolveSibling(SideFile.RESTORED_HISTORY.fileName(name));
         try {
             if (!commands.fetch(command, name, temporary, timeout).succeeded()
                     || !Files.exists(temporary)) {

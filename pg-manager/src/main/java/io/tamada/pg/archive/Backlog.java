@@ -5,6 +5,7 @@ import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.timeline.OriginFile;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class Backlog {
     }
 
     Path file() {
-        return wal.file("tamada.unarchived");
+        return SideFile.BACKLOG.of(wal.directory());
     }
 
     /// Gives up the files of a promotion without the lease, when its data is replaced. The cluster

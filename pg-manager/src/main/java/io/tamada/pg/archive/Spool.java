@@ -6,6 +6,7 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ final class Spool {
     }
 
     static Path root(DataDirectory data) {
-        return data.root().resolveSibling(data.root().getFileName() + ".unarchived");
+        return SideFile.SPOOL.of(data.root());
     }
 
     /// Copies files durably. They may take half of the free space.

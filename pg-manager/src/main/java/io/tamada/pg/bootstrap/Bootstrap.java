@@ -7,7 +7,6 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.data.DataRemoval;
 import io.tamada.pg.data.DataReplacement;
@@ -21,6 +20,7 @@ import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.BootstrapSettings;
+import io.tamada.pg.settings.DynamicCopy;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.ServerAddress;
@@ -239,23 +239,11 @@ public final class Bootstrap {
         instance.data.closeToOthers();
         instance.files.restoreBackups();
         Files.deleteIfExists(instance.data.file("promote"));
-        setDynamicCopyAside(instance);
+        DynamicCopy.setAside(instance.data.root());
         if (!hasOtherRules(instance.settings)) {
             instance.files.appendHba(instance.settings.bootstrap.hba());
         }
         return null;
-    }
-
-    /// The new cluster may be a copy for testing, which must never get the original's
-    /// `archive_command`. An empty file remains, because it shows that the data was managed.
-    private static void setDynamicCopyAside(PostgresInstance instance) throws IOException {
-        Path copy = instance.data.file(ServerSettings.DYNAMIC_COPY);
-        if (Files.exists(copy)) {
-            DurableFiles.move(copy, instance.data.file(ServerSettings.RESTORED_DYNAMIC_COPY));
-            boolean _ =
-                    DurableFiles.write(
-                            copy, "{}", DurableFiles.permissionsIn(instance.data.root()));
-        }
     }
 
     /// Creates roles, grants privileges and runs `post_bootstrap`. The cluster is then in service.

@@ -2,6 +2,7 @@ package io.tamada.pg.data;
 
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,10 +11,8 @@ import java.nio.file.Files;
 /// `backup_label` shows that too, but only until the first start.
 public record CopyMark(DataDirectory data) {
 
-    private static final String FILE = "tamada.copied";
-
     public boolean isSet() {
-        return Files.exists(data.file(FILE)) || isBackup();
+        return Files.exists(SideFile.COPY_MARK.of(data.root())) || isBackup();
     }
 
     /// Rewound data has a label too, but it has all WAL that the leader had at the rewind.
@@ -28,7 +27,8 @@ public record CopyMark(DataDirectory data) {
     }
 
     public void set() throws IOException {
-        DurableFiles.write(data.file(FILE), "", DurableFiles.permissionsIn(data.root()));
+        DurableFiles.write(
+                SideFile.COPY_MARK.of(data.root()), "", DurableFiles.permissionsIn(data.root()));
     }
 
     /// Call this before a start, in which PostgreSQL renames the label.
@@ -42,6 +42,6 @@ public record CopyMark(DataDirectory data) {
     ///
     /// @return whether it was removed
     public boolean clear() {
-        return data.file(FILE).toFile().delete();
+        return SideFile.COPY_MARK.of(data.root()).toFile().delete();
     }
 }

@@ -2,6 +2,7 @@ package io.tamada.pg.data;
 
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.CheckedDirectories;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -28,8 +29,6 @@ public final class DataRemoval {
 
     /// No new bootstrap starts once this many failed ones are kept.
     private static final int FAILED_MAX = 5;
-
-    private static final String FAILED = ".failed";
 
     private DataRemoval() {}
 
@@ -133,7 +132,7 @@ public final class DataRemoval {
 
     /// Returns why no further bootstrap may start; null if the limit has not been reached.
     public static @Nullable String tooManyFailures(DataDirectory data) {
-        Path last = numbered(data.root(), FAILED, FAILED_MAX);
+        Path last = numbered(data.root(), SideFile.FAILED_BOOTSTRAP, FAILED_MAX);
         return Files.exists(last)
                 ? "%d failed bootstraps have been kept, up to %s: delete them to allow another attempt"
                         .formatted(FAILED_MAX, last)
@@ -147,16 +146,23 @@ public final class DataRemoval {
         if (data.isEmpty()) {
             return;
         }
-        Path aside = Files.move(data.root(), freeName(data.root(), FAILED));
+        Path aside = Files.move(data.root(), freeName(data.root(), SideFile.FAILED_BOOTSTRAP));
         LOG.log(
                 System.Logger.Level.WARNING,
                 "Moved the data of the failed bootstrap to {0}",
                 aside);
         for (Path directory : intent.walDirectories()) {
-            moved.put(directory, moveEntries(directory, DataDirectory.entries(directory), FAILED));
+            moved.put(
+                    directory,
+                    moveEntries(
+                            directory,
+                            DataDirectory.entries(directory),
+                            SideFile.FAILED_BOOTSTRAP));
         }
         for (Path location : intent.tablespaces()) {
-            moved.put(location, moveEntries(location, covered(location, intent), FAILED));
+            moved.put(
+                    location,
+                    moveEntries(location, covered(location, intent), SideFile.FAILED_BOOTSTRAP));
         }
         for (Map.Entry<String, Path> link : links.entrySet()) {
             Path target = moved.get(link.getValue());
@@ -176,7 +182,7 @@ public final class DataRemoval {
     /// Moves entries of a directory to `NAME.kept`, `NAME.kept.2` and so on, and returns that
     /// directory.
     public static Path keep(Path directory, List<Path> entries, Path name) throws IOException {
-        Path aside = moveEntries(name, entries, ".kept");
+        Path aside = moveEntries(name, entries, SideFile.IN_THE_WAY);
         LOG.log(
                 System.Logger.Level.WARNING,
                 "Moved files of unknown origin from {0} to {1}",
@@ -186,14 +192,14 @@ public final class DataRemoval {
     }
 
     /// @return where the entries are now
-    private static Path moveEntries(Path directory, List<Path> entries, String suffix)
+    private static Path moveEntries(Path directory, List<Path> entries, SideFile kind)
             throws IOException {
         if (entries.isEmpty()) {
             return directory;
         }
         Path aside =
                 Files.createDirectory(
-                        freeName(directory, suffix),
+                        freeName(directory, kind),
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rwx------")));
         for (Path entry : entries) {
@@ -225,16 +231,16 @@ public final class DataRemoval {
                 && Files.getFileStore(one).equals(Files.getFileStore(other));
     }
 
-    private static Path freeName(Path directory, String suffix) {
+    private static Path freeName(Path directory, SideFile kind) {
         int number = 1;
-        while (Files.exists(numbered(directory, suffix, number), LinkOption.NOFOLLOW_LINKS)) {
+        while (Files.exists(numbered(directory, kind, number), LinkOption.NOFOLLOW_LINKS)) {
             number++;
         }
-        return numbered(directory, suffix, number);
+        return numbered(directory, kind, number);
     }
 
-    private static Path numbered(Path directory, String suffix, int number) {
-        return directory.resolveSibling(
-                directory.getFileName() + suffix + (number == 1 ? "" : "." + number));
+    private static Path numbered(Path directory, SideFile kind, int number) {
+        Path first = kind.of(directory);
+        return number == 1 ? first : first.resolveSibling(first.getFileName() + "." + number);
     }
 }

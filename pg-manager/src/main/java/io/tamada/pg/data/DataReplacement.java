@@ -74,7 +74,7 @@ public final class DataReplacement {
         }
         Intent old = Intent.of(kind, version, instance.data.links());
         return old.covering(old.walLinks(), old.tablespaceLinks())
-                .covering(List.of(), instance.data.legacyTablespaces());
+                .covering(List.of(), instance.intents.legacyTablespaces());
     }
 
     /// Runs one of PostgreSQL's programs in the data directory, which it must know as `.`. Whatever
@@ -168,7 +168,7 @@ public final class DataReplacement {
     public void startInPlace() throws IOException {
         checked.verify();
         instance.intents.write(intent);
-        instance.data.forgetLegacyTablespaces();
+        instance.intents.forgetLegacyTablespaces();
     }
 
     private static List<Path> empty(Stream<Path> directories) throws IOException {

@@ -2,6 +2,7 @@ package io.tamada.pg.data;
 
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.RuntimeFiles;
@@ -9,7 +10,6 @@ import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,19 +41,23 @@ public final class IntentFile {
         this.settings = settings;
     }
 
-    private List<Path> places() {
-        Path root = data.root();
-        String unique =
-                UUID.nameUUIDFromBytes(root.toString().getBytes(StandardCharsets.UTF_8)).toString();
+    private List<Path> places(SideFile file) {
         return List.of(
-                root.resolveSibling(root.getFileName() + ".intent"),
-                settings.get().pgpass.resolveSibling("tamada-" + unique + ".intent"));
+                file.of(data.root()),
+                settings.get().pgpass.resolveSibling(file.nameElsewhere(data.root())));
     }
 
-    private List<Path> methodPlaces() {
-        return places().stream()
-                .map(file -> file.resolveSibling(file.getFileName() + ".method"))
-                .toList();
+    /// Returns the tablespace locations that an earlier release noted for a base backup that did
+    /// not finish.
+    List<Path> legacyTablespaces() throws IOException {
+        Path note = SideFile.OLD_INTENT.of(data.root());
+        return Files.exists(note)
+                ? Files.readAllLines(note).stream().map(Path::of).toList()
+                : List.of();
+    }
+
+    void forgetLegacyTablespaces() throws IOException {
+        Files.deleteIfExists(SideFile.OLD_INTENT.of(data.root()));
     }
 
     /// Returns when the record is durable.
@@ -80,7 +83,7 @@ public final class IntentFile {
                 "Work of Tamada on "
                         + data.root()
                         + ". Delete this file if you replace that data by hand.");
-        write(places(), text.toString());
+        write(places(SideFile.INTENT), text.toString());
         methodEnded();
     }
 
@@ -89,16 +92,16 @@ public final class IntentFile {
     ///
     /// @param place that of the directory when the method began
     public void methodRuns(String place) throws IOException {
-        write(methodPlaces(), place);
+        write(places(SideFile.METHOD_NOTE), place);
     }
 
     public void methodEnded() throws IOException {
-        delete(methodPlaces());
+        delete(places(SideFile.METHOD_NOTE));
     }
 
     /// Returns the file that [#methodRuns] has left; null for none.
     public @Nullable Path unfinishedMethod() {
-        for (Path file : methodPlaces()) {
+        for (Path file : places(SideFile.METHOD_NOTE)) {
             try {
                 if (RuntimeFiles.isOwn(file)) {
                     return file;
@@ -125,7 +128,7 @@ public final class IntentFile {
 
     public void delete() throws IOException {
         methodEnded();
-        delete(places());
+        delete(places(SideFile.INTENT));
     }
 
     private static void delete(List<Path> files) throws IOException {
@@ -138,7 +141,7 @@ public final class IntentFile {
 
     /// The recorded intent; null when there is none, or when it no longer describes the directory.
     public @Nullable Intent read() {
-        for (Path file : places()) {
+        for (Path file : places(SideFile.INTENT)) {
             try {
                 if (RuntimeFiles.isOwn(file)) {
                     return read(file);

@@ -6,7 +6,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.sql.PgVersion;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,14 +40,10 @@ public final class DataDirectory {
 
     private static final String UNFINISHED = "backup_manifest.tmp";
 
-    /// The files that PostgreSQL and its tools create in a data directory. A directory with other
-    /// files and no cluster is not replaced, because `data_dir` may be wrong.
-    private static final Set<String> OWN_NAMES =
+    /// The files in which PostgreSQL and its tools describe one run of a server, one backup or one
+    /// recovery.
+    private static final Set<String> OF_ONE_RUN =
             Set.of(
-                    "base",
-                    "global",
-                    "log",
-                    "lost+found",
                     "backup_label",
                     "backup_label.old",
                     "backup_manifest",
@@ -61,7 +57,9 @@ public final class DataDirectory {
                     "recovery.done",
                     "postmaster.opts",
                     "postmaster.pid",
-                    ServerSettings.DYNAMIC_COPY);
+                    "pg_upgrade_output.d");
+
+    private static final Set<String> DIRECTORIES = Set.of("base", "global", "log");
 
     /// The widest permissions that PostgreSQL accepts.
     private static final Set<PosixFilePermission> ALLOWED =
@@ -160,22 +158,6 @@ public final class DataDirectory {
         return "data directory " + root + " " + reason;
     }
 
-    /// The tablespace locations that an earlier release noted for a base backup that did not
-    /// finish.
-    public List<Path> legacyTablespaces() throws IOException {
-        return Files.exists(legacyNote())
-                ? Files.readAllLines(legacyNote()).stream().map(Path::of).toList()
-                : List.of();
-    }
-
-    public void forgetLegacyTablespaces() throws IOException {
-        Files.deleteIfExists(legacyNote());
-    }
-
-    private Path legacyNote() {
-        return root.resolveSibling(root.getFileName() + ".copying");
-    }
-
     /// Whether the directory contains a complete cluster. Files that cannot be checked, because of
     /// permissions or disk errors, are assumed to exist: a directory without data may be
     /// overwritten.
@@ -226,9 +208,20 @@ public final class DataDirectory {
         }
     }
 
-    /// Returns the entries that neither PostgreSQL nor its tools create.
+    /// Returns the entries that neither PostgreSQL nor the agent creates. A directory with such
+    /// files and no cluster is not replaced, because `data_dir` may be wrong.
     public List<Path> foreignEntries() throws IOException {
-        return entries(root).stream().filter(e -> !isOwn(e.getFileName().toString())).toList();
+        return names(root, name -> !isOfPostgres(name) && SideFile.ofEntry(name) == null).stream()
+                .map(this::file)
+                .toList();
+    }
+
+    /// Whether an entry of a data directory holds only for one run of a server, or for one backup
+    /// or recovery.
+    public static boolean isOfOneRun(String name) {
+        return OF_ONE_RUN.contains(name)
+                || Stream.of("backup_label", "backup_manifest", "tablespace_map", ".s.PGSQL")
+                        .anyMatch(name::startsWith);
     }
 
     /// Whether at least a part of a cluster is there.
@@ -237,17 +230,11 @@ public final class DataDirectory {
                 || (Files.exists(file("base")) && Files.exists(file("global")));
     }
 
-    private static boolean isOwn(String name) {
-        return OWN_NAMES.contains(name)
-                || name.startsWith("pg_")
-                || name.startsWith("PG_")
-                || name.startsWith("tamada.")
-                || name.startsWith("postgresql.")
-                || name.endsWith(".conf")
-                || name.endsWith(".backup")
-                || name.endsWith(".log")
-                || name.endsWith(".log.1")
-                || name.endsWith(".history");
+    private static boolean isOfPostgres(String name) {
+        return OF_ONE_RUN.contains(name)
+                || DIRECTORIES.contains(name)
+                || Stream.of("pg_", "PG_", "postgresql.").anyMatch(name::startsWith)
+                || Stream.of(".conf", ".log", ".log.1", ".history").anyMatch(name::endsWith);
     }
 
     public PgVersion version() {

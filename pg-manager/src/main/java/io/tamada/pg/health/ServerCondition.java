@@ -5,7 +5,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.pg.config.RequiredStandbys;
 import io.tamada.pg.config.RunningParameters;
 import io.tamada.pg.format.ServerMessages;
-import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.sql.OldNames;
 import io.tamada.pg.sql.Sql;
 import java.nio.file.Path;
@@ -171,7 +171,7 @@ enum ServerCondition {
                                AND encode(pg_read_binary_file('%1$s', 0, 1048576, true), 'escape')
                                    ~* '"archive_mode": ?"?(on|always|true|yes|1)')\
                     """
-                            .formatted(ServerSettings.RESTORED_DYNAMIC_COPY));
+                            .formatted(SideFile.RESTORED_DYNAMIC_COPY.fileName()));
         }
     },
 

@@ -4,6 +4,7 @@ import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.ServerRuntimeState;
@@ -39,9 +40,9 @@ public final class StorageProbe implements AutoCloseable {
     private static final int BLOCK = 8192;
 
     /// Base backups and `pg_rewind` skip files with this name, in case one is left behind.
-    private static final String NAME = "pgsql_tmp.tamada";
 
     private final TimeSource time;
+
     private final ServerRuntimeState memory;
     private final Supplier<DataDirectory> data;
     private final Supplier<@Nullable String> detachment;
@@ -188,7 +189,7 @@ public final class StorageProbe implements AutoCloseable {
     /// Writes and syncs one block. The file is unlinked immediately, and the directory cannot be
     /// repopulated while the name exists.
     private void write(Path place) throws IOException {
-        Path file = place.resolve(NAME);
+        Path file = SideFile.STORAGE_PROBE.of(place);
         FileChannel channel = memory.creation.unlessFilling(() -> openUnnamed(file));
         if (channel == null) {
             return;

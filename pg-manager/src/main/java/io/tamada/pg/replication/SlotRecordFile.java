@@ -6,6 +6,7 @@ import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.SlotRecord;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +27,6 @@ public final class SlotRecordFile {
 
     private static final System.Logger LOG = System.getLogger(SlotRecordFile.class.getName());
 
-    private static final String FILE = "tamada.slots";
     private static final String MANAGED = "managed ";
     private static final String OF_PRIMARY = "primary ";
     private static final String EXISTED = "existed ";
@@ -103,7 +103,9 @@ public final class SlotRecordFile {
 
     private static SlotRecord read(DataDirectory data) throws IOException {
         try {
-            List<String> lines = Files.readAllLines(data.file(FILE), StandardCharsets.ISO_8859_1);
+            List<String> lines =
+                    Files.readAllLines(
+                            SideFile.SLOT_RECORD.of(data.root()), StandardCharsets.ISO_8859_1);
             return new SlotRecord(
                     names(lines, MANAGED), names(lines, OF_PRIMARY), names(lines, EXISTED));
         } catch (NoSuchFileException _) {
@@ -125,7 +127,7 @@ public final class SlotRecordFile {
         }
         try {
             DurableFiles.write(
-                    data.file(FILE),
+                    SideFile.SLOT_RECORD.of(data.root()),
                     lines(MANAGED, next.managed())
                             + lines(OF_PRIMARY, next.ofPrimary())
                             + lines(EXISTED, next.existed()),
@@ -149,7 +151,7 @@ public final class SlotRecordFile {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Could not use {0}: {1}",
-                    data.file(FILE),
+                    SideFile.SLOT_RECORD.of(data.root()),
                     e.toString());
         }
         failing = true;

@@ -6,6 +6,7 @@ import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.source.RemoteWal;
 import io.tamada.pg.sql.RemoteSession;
@@ -27,7 +28,7 @@ import java.util.TreeMap;
 /// them, because no slot retains them yet.
 public final class SlotWal implements AutoCloseable {
 
-    private static final String SUFFIX = ".slot-copy";
+    private static final String SUFFIX = SideFile.SLOT_WAL.fileName("");
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     private final PostgresInstance instance;

@@ -3,7 +3,7 @@ package io.tamada.pg.rewind;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.pg.timeline.AbandonedWal;
+import io.tamada.pg.data.RewoundWal;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -61,8 +61,8 @@ record Fork(Timeline timeline, Lsn at) {
             TimelineHistory ourHistory,
             Timeline theirs,
             TimelineHistory theirHistory) {
-        Map<Timeline, Lsn> shared = AbandonedWal.beginnings(ours, ourHistory);
-        shared.entrySet().retainAll(AbandonedWal.beginnings(theirs, theirHistory).entrySet());
+        Map<Timeline, Lsn> shared = RewoundWal.beginnings(ours, ourHistory);
+        shared.entrySet().retainAll(RewoundWal.beginnings(theirs, theirHistory).entrySet());
         int common = 0;
         for (Stretch next = Stretch.number(1, ourHistory, ours);
                 next != null && shared.containsKey(next.timeline());

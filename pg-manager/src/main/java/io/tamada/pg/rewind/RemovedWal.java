@@ -2,6 +2,7 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.pg.data.StagedSegment;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.source.RemoteWal;
@@ -67,10 +68,11 @@ final class RemovedWal {
                     "Fetching the WAL from {0} to {1} for pg_rewind",
                     names.getLast(),
                     wanted);
-            Path download = directory.resolve("tamada.download");
             for (String name : names) {
-                RemoteWal.download(session, name, size, instance.data, download);
-                RemoteWal.install(download, name);
+                StagedSegment.install(
+                        directory,
+                        name,
+                        file -> RemoteWal.download(session, name, size, instance.data, file));
             }
             batch *= 2;
         } catch (SQLException | IOException e) {

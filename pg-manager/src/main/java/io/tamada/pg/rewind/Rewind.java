@@ -14,6 +14,7 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.data.DataRemoval;
 import io.tamada.pg.data.Intent;
+import io.tamada.pg.data.RewoundWal;
 import io.tamada.pg.data.StartObstacles;
 import io.tamada.pg.format.ServerMessages;
 import io.tamada.pg.format.SourceHistory;
@@ -28,7 +29,6 @@ import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.task.ServerStop;
-import io.tamada.pg.timeline.AbandonedWal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
@@ -184,7 +184,7 @@ public final class Rewind {
                 control == null ? null : instance.data.history(control.latestTimeline());
         return control == null || history == null
                 ? Map.of()
-                : AbandonedWal.beginnings(control.latestTimeline(), history);
+                : RewoundWal.beginnings(control.latestTimeline(), history);
     }
 
     /// Returns null if it cannot be read.
@@ -344,7 +344,7 @@ public final class Rewind {
             throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                AbandonedWal.erase(instance.data, instance.control, instance.actions, former);
+                RewoundWal.erase(instance.data, instance.control, instance.actions, former);
                 instance.files.restoreBackups();
                 instance.files.markStandby(instance.programs.version());
                 Files.deleteIfExists(instance.data.file("promote"));

@@ -5,10 +5,10 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.data.DataRemoval;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.os.OwnUser;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -19,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +39,6 @@ final class SavedWal {
     private static final String UNCONFIRMED = ".unconfirmed";
 
     private static final String INCOMPLETE = ".incomplete";
-    private static final String PLACE = ".diverged";
     private static final String LIST = "transactions.txt";
 
     private static final int UNCONFIRMED_MAX = 3;
@@ -252,15 +250,12 @@ final class SavedWal {
         Path root = instance.data.root();
         Path data = Mounts.target(root);
         Path wal = Mounts.target(instance.data.walDirectory());
-        String unique =
-                "tamada-"
-                        + UUID.nameUUIDFromBytes(root.toString().getBytes(StandardCharsets.UTF_8))
-                        + PLACE;
+        String unique = SideFile.DIVERGED_WAL.nameElsewhere(root);
         return Stream.of(
                         instance.settings.keepDivergedWal,
-                        beside(root),
-                        beside(data),
-                        beside(wal),
+                        SideFile.DIVERGED_WAL.of(root),
+                        SideFile.DIVERGED_WAL.of(data),
+                        SideFile.DIVERGED_WAL.of(wal),
                         Path.of(System.getProperty("user.home", "."))
                                 .toAbsolutePath()
                                 .resolve(unique),
@@ -269,10 +264,6 @@ final class SavedWal {
                 .filter(place -> Stream.of(data, wal).noneMatch(Mounts.target(place)::startsWith))
                 .distinct()
                 .toList();
-    }
-
-    private static Path beside(Path directory) {
-        return directory.resolveSibling(directory.getFileName() + PLACE);
     }
 
     /// Returns the type of the file system that has the path, or would get it; empty if unknown.

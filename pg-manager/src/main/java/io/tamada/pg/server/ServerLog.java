@@ -3,6 +3,7 @@ package io.tamada.pg.server;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.ServerMessages;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -46,12 +47,12 @@ public final class ServerLog {
         if (settings.serverLog != null) {
             return settings.serverLog;
         }
-        Path sibling = data.root().resolveSibling(data.root().getFileName() + ".log");
+        Path sibling = SideFile.SERVER_OUTPUT.of(data.root());
         boolean usable =
                 Files.exists(sibling)
                         ? Files.isWritable(sibling) && Files.isRegularFile(sibling)
                         : Files.isWritable(sibling.toAbsolutePath().getParent());
-        return usable ? sibling : data.file("postmaster.log");
+        return usable ? sibling : SideFile.SERVER_OUTPUT_INSIDE.of(data.root());
     }
 
     /// Opens the log at its current end. A large file is rotated first.

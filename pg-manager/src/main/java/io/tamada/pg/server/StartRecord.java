@@ -6,6 +6,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
 
     private static final System.Logger LOG = System.getLogger(StartRecord.class.getName());
-    private static final String FILE = "postgresql.started.json";
 
     /// Settings that keep their previous values, because the server did not start with the new
     /// ones.
@@ -54,7 +54,9 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
     public static @Nullable StartRecord read(DataDirectory data, MemberName name) {
         try {
             ConfigDocument file =
-                    ConfigDocument.of(Json.parseObject(Files.readString(data.file(FILE))));
+                    ConfigDocument.of(
+                            Json.parseObject(
+                                    Files.readString(SideFile.START_RECORD.of(data.root()))));
             if (!name.value().equals(file.at("member"))) {
                 return null;
             }
@@ -75,7 +77,8 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
     /// Whether another member's server was the last to run on this data, as in a disk snapshot.
     public static boolean isOfAnother(DataDirectory data, MemberName name) {
         try {
-            return Json.parseObject(Files.readString(data.file(FILE))).get("member")
+            return Json.parseObject(Files.readString(SideFile.START_RECORD.of(data.root())))
+                                    .get("member")
                             instanceof String member
                     && !member.equals(name.value());
         } catch (IOException | JsonException _) {
@@ -102,12 +105,14 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
         }
         try {
             DurableFiles.write(
-                    data.file(FILE), Json.compact(file), DurableFiles.permissionsIn(data.root()));
+                    SideFile.START_RECORD.of(data.root()),
+                    Json.compact(file),
+                    DurableFiles.permissionsIn(data.root()));
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Could not write {0}: {1}",
-                    data.file(FILE),
+                    SideFile.START_RECORD.of(data.root()),
                     e.toString());
         }
     }

@@ -25,12 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// The parsed and validated `postgresql` section behind `PostgresSettings`. Immutable.
 public final class ServerSettings {
 
-    /// The name of the file in the data directory that holds a copy of the dynamic configuration.
-    public static final String DYNAMIC_COPY = "patroni.dynamic.json";
-
-    /// The [#DYNAMIC_COPY] of the backup from which the cluster was bootstrapped.
-    public static final String RESTORED_DYNAMIC_COPY = DYNAMIC_COPY + ".restored";
-
     private static final String SCRAM = "scram-sha-256";
 
     private static final List<String> LOCAL_ONLY =

@@ -7,6 +7,7 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.RemoteSession;
@@ -31,8 +32,6 @@ public final class LastUpstream {
 
     private static final System.Logger LOG = System.getLogger(LastUpstream.class.getName());
 
-    private static final String FILE = "tamada.upstream";
-
     private boolean read;
     private volatile @Nullable Upstream upstream;
 
@@ -46,7 +45,7 @@ public final class LastUpstream {
             return;
         }
         read = true;
-        Path file = instance.data.file(FILE);
+        Path file = SideFile.LAST_UPSTREAM.of(instance.data.root());
         List<String> lines = configured(instance);
         try {
             if (!lines.isEmpty()) {

@@ -8,6 +8,7 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.data.CopyMark;
+import io.tamada.pg.data.RewoundWal;
 import io.tamada.pg.data.StartObstacles;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.DetachedLauncher;
@@ -23,7 +24,6 @@ import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
-import io.tamada.pg.timeline.AbandonedWal;
 import io.tamada.pg.timeline.LeaderHistory;
 import io.tamada.pg.timeline.ResentSegment;
 import java.io.IOException;
@@ -177,7 +177,7 @@ public final class ServerStart {
                 ServerRole.Source source = new ServerRole.Source(upstream, leading);
                 archive.beforeStandbyStart();
                 new CopyMark(instance.data).keep();
-                AbandonedWal.erase(instance.data, instance.control, instance.actions, Map.of());
+                RewoundWal.erase(instance.data, instance.control, instance.actions, Map.of());
                 if (instance.data.hasBackupLabel()
                         && RecoverySettings.readsArchive(
                                 instance.settings, memory.ordered.cluster())) {

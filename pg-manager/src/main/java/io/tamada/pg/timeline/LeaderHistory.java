@@ -10,6 +10,7 @@ import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.format.WalSegment;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
@@ -135,7 +136,9 @@ public final class LeaderHistory {
         if (Files.exists(file)) {
             return;
         }
-        Path staged = file.resolveSibling(file.getFileName() + ".fetching");
+        Path staged =
+                SideFile.FETCHED_SEGMENT.of(
+                        data.walDirectory(), String.valueOf(file.getFileName()));
         DurableFiles.write(staged, "", DurableFiles.permissionsIn(data.root()));
         try (FileChannel out = FileChannel.open(staged, StandardOpenOption.WRITE)) {
             out.write(ByteBuffer.allocate(1), size - 1);

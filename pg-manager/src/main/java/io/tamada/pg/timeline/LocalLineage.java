@@ -8,6 +8,7 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PromotionRecord;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.server.Postmaster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 public final class LocalLineage {
 
     private static final System.Logger LOG = System.getLogger(LocalLineage.class.getName());
-
-    private static final String FILE = "tamada.history";
 
     /// A server that is this far into its timeline has received the first record.
     private static final long FIRST_RECORD_BYTES = 8192;
@@ -115,7 +114,7 @@ public final class LocalLineage {
 
     private static Lineage stored(DataDirectory data) {
         try {
-            return Lineage.parse(Files.readString(data.file(FILE)).strip());
+            return Lineage.parse(Files.readString(SideFile.LINEAGE.of(data.root())).strip());
         } catch (IOException e) {
             return Lineage.UNKNOWN;
         }
@@ -135,7 +134,7 @@ public final class LocalLineage {
         saved = known;
         try {
             DurableFiles.write(
-                    data.file(FILE),
+                    SideFile.LINEAGE.of(data.root()),
                     known.lineage() + "\n",
                     DurableFiles.permissionsIn(data.root()));
         } catch (IOException e) {
@@ -143,7 +142,7 @@ public final class LocalLineage {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Could not write {0}: {1}",
-                    data.file(FILE),
+                    SideFile.LINEAGE.of(data.root()),
                     e.toString());
         }
     }

@@ -4,6 +4,7 @@ import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.Postmaster;
@@ -19,7 +20,6 @@ public final class OriginFile {
 
     private static final System.Logger LOG = System.getLogger(OriginFile.class.getName());
 
-    private static final String FILE = "tamada.origin";
     private static final String AUTHORIZED = "authorized ";
     private static final String UNAUTHORIZED = "unauthorized ";
 
@@ -48,7 +48,7 @@ public final class OriginFile {
 
     public static @Nullable TimelineOrigin read(DataDirectory data) {
         try {
-            String line = Files.readString(data.file(FILE)).strip();
+            String line = Files.readString(SideFile.ORIGIN.of(data.root())).strip();
             Lineage named = Lineage.parse(line.substring(line.indexOf(' ') + 1));
             return named.isKnown() && (line.startsWith(AUTHORIZED) || line.startsWith(UNAUTHORIZED))
                     ? new TimelineOrigin(named.promotions().getLast(), line.startsWith(AUTHORIZED))
@@ -74,7 +74,7 @@ public final class OriginFile {
         try {
             if (data.hasData() && postmaster.fault() == null) {
                 DurableFiles.write(
-                        data.file(FILE),
+                        SideFile.ORIGIN.of(data.root()),
                         (origin.authorized() ? AUTHORIZED : UNAUTHORIZED)
                                 + origin.promotion()
                                 + "\n",
@@ -85,7 +85,7 @@ public final class OriginFile {
             LOG.log(
                     failing ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
                     "Could not write {0}: {1}",
-                    data.file(FILE),
+                    SideFile.ORIGIN.of(data.root()),
                     e.toString());
             failing = true;
         } finally {

@@ -3,6 +3,7 @@ package io.tamada.pg.upgrade;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -35,7 +36,7 @@ import java.util.zip.CheckedOutputStream;
 /// has `rsync --hard-links` copy, but later, while the primary runs.
 final class Catalogs {
 
-    static final String FILE = "tamada.upgrade";
+    static final String FILE = SideFile.UPGRADE_CATALOGS.fileName();
 
     private static final String FORMAT = "tamada catalogs 1";
     private static final int END = 0;
@@ -182,7 +183,16 @@ final class Catalogs {
         }
     }
 
-    FileChannel create(Path file) throws IOException {
+    /// Creates the file on a standby, for the content of the primary's.
+    OutputStream receive() throws IOException {
+        return Channels.newOutputStream(create(next.resolve(FILE)));
+    }
+
+    static void delete(Path dataDirectory) throws IOException {
+        Files.deleteIfExists(dataDirectory.resolve(FILE));
+    }
+
+    private FileChannel create(Path file) throws IOException {
         return FileChannel.open(
                 file,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),

@@ -4,6 +4,7 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.upgrade.UpgradeRecord.Programs;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ public final class ChosenPrograms {
     private ChosenPrograms() {}
 
     private static Path file(Volume data) {
-        return data.beside(".programs");
+        return SideFile.PROGRAMS.of(data.path());
     }
 
     /// @param newest the version that the upgrade led to

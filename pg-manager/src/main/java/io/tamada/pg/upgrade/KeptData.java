@@ -2,6 +2,7 @@ package io.tamada.pg.upgrade;
 
 import io.tamada.ha.upgrade.Stage;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,9 @@ record KeptData(WorkFile work) {
         links.replaceAll((_, target) ->
                 Path.of(
                         target.toString()
-                                .replaceFirst(Pattern.quote(Volume.KEPT + name) + "$", "")));
+                                .replaceFirst(
+                                        Pattern.quote(SideFile.ROLLED_BACK.fileName(name)) + "$",
+                                        "")));
         return links;
     }
 

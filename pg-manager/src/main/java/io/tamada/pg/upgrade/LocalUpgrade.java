@@ -28,8 +28,6 @@ import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -420,8 +418,8 @@ public final class LocalUpgrade {
         Catalogs catalogs = new Catalogs(work);
         try (RemoteSession primary =
                 instance.logins.open(UpgradeCheck.source(instance, primaryUrl))) {
-            try (FileChannel file = catalogs.create(next.resolve(Catalogs.FILE))) {
-                download(primary, Channels.newOutputStream(file));
+            try (OutputStream file = catalogs.receive()) {
+                download(primary, file);
             }
             String segment = catalogs.unpack();
             PageFormat.requireSame(
@@ -541,7 +539,7 @@ public final class LocalUpgrade {
     /// @param resumed whether the old version has run again since the upgrade. Old data that is
     ///   intact may then have the only copy of some commits, and is kept
     public void cleanUp(boolean resumed) throws IOException {
-        Files.deleteIfExists(root.resolve(Catalogs.FILE));
+        Catalogs.delete(root);
         WorkFile work = recorded();
         if (work != null && resumed && new DataDirectory(work.data().old()).systemId() != null) {
             new OldData(work).retire();

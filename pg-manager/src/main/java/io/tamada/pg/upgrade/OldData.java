@@ -1,6 +1,7 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -45,8 +46,8 @@ record OldData(WorkFile work) {
     private void saveUnarchived() throws IOException {
         List<Path> files = work.archives() ? List.of() : ArchiveBacklog.files(wal());
         Path saved =
-                Objects.requireNonNullElse(work.wal(), work.data())
-                        .beside(".unarchived-" + work.id());
+                SideFile.OLD_VERSIONS_WAL.of(
+                        Objects.requireNonNullElse(work.wal(), work.data()).path(), work.id());
         for (Path file : files) {
             Trees.move(file, Trees.create(saved, wal()).resolve(file.getFileName()));
         }
@@ -78,24 +79,24 @@ record OldData(WorkFile work) {
 
     /// Ends the upgrade on this member without deleting anything. The record goes last.
     void retire() throws IOException {
-        String suffix = ".retired-" + work.id();
-        while (Trees.exists(work.data().beside(suffix))) {
-            suffix += "_";
+        String id = work.id();
+        while (Trees.exists(SideFile.RETIRED.of(work.data().path(), id))) {
+            id += "_";
         }
         for (Map.Entry<String, Path> link : work.links().entrySet()) {
             Volume volume = Volume.at(link.getValue());
-            Trees.move(volume.work(), volume.beside(suffix));
-            Path moved = volume.beside(suffix).resolve(volume.old().getFileName());
+            Trees.move(volume.work(), SideFile.RETIRED.of(volume.path(), id));
+            Path moved = SideFile.RETIRED.of(volume.path(), id).resolve(volume.old().getFileName());
             Path own = work.data().old().resolve(link.getKey());
             if (Files.isSymbolicLink(own) && Trees.exists(moved)) {
                 Trees.link(own, moved);
             }
         }
-        Trees.move(work.data().work(), work.data().beside(suffix));
+        Trees.move(work.data().work(), SideFile.RETIRED.of(work.data().path(), id));
         LOG.log(
                 System.Logger.Level.WARNING,
                 "What is left of version {0} is kept in {1}",
                 work.from().version(),
-                work.data().beside(suffix));
+                SideFile.RETIRED.of(work.data().path(), id));
     }
 }

@@ -2,20 +2,15 @@ package io.tamada.pg.upgrade;
 
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 
 /// Carries over what `pg_upgrade` leaves behind: the configuration, certificates, logs and
 /// everything else that PostgreSQL does not own.
 final class OwnFiles {
-
-    /// What describes the old server or its history.
-    private static final Pattern OBSOLETE =
-            Pattern.compile(
-                    "postmaster\\.(pid|opts)|backup_(label|manifest).*|tablespace_map.*|(standby|recovery)\\.signal|recovery\\.(conf|done)|current_logfiles|postgresql\\.started\\.json|lost\\+found|tamada\\.(history|origin|upgrade)|pg_upgrade_output\\.d|\\.s\\.PGSQL.*");
 
     private OwnFiles() {}
 
@@ -28,11 +23,20 @@ final class OwnFiles {
         }
         for (Path entry : DataDirectory.entries(old)) {
             String name = entry.getFileName().toString();
-            if (!OBSOLETE.matcher(name).matches() && !Trees.exists(next.resolve(name))) {
+            if (isCarried(name) && !Trees.exists(next.resolve(name))) {
                 share(entry, next.resolve(name));
             }
         }
         DurableFiles.sync(next);
+    }
+
+    private static boolean isCarried(String name) {
+        SideFile ours = SideFile.ofEntry(name);
+        if (ours == null) {
+            return !DataDirectory.isOfOneRun(name);
+        }
+        SideFile.Fates fates = ours.fates();
+        return fates != null && fates.upgrade() == SideFile.Fate.KEPT;
     }
 
     /// Hard links take no time, however large the logs are.

@@ -3,6 +3,7 @@ package io.tamada.pg.upgrade;
 import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
@@ -95,8 +96,8 @@ record StorageCheck(PostgresInstance instance, int from, int to, List<Remark> re
 
     /// A hard link fails where a rename would, even across two mounts of one file system.
     private static boolean canMoveOutOf(Volume volume) throws IOException {
-        Path inside = volume.path().resolve("pgsql_tmp.tamada");
-        Path beside = volume.beside(".upgrade-probe");
+        Path inside = SideFile.STORAGE_PROBE.of(volume.path());
+        Path beside = SideFile.UPGRADE_PROBE.of(volume.path());
         try {
             Files.deleteIfExists(beside);
             Files.createLink(beside, Files.writeString(inside, ""));

@@ -8,6 +8,7 @@ import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.DetachedLauncher;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
@@ -350,7 +351,7 @@ final class UpgradeCheck {
     // ---- with a temporary cluster
 
     private static Path scratch(Volume data) {
-        return data.beside(".upgrade-check");
+        return SideFile.UPGRADE_CHECK.of(data.path());
     }
 
     static void removeScratch(Volume data) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.tamada.pg.upgrade;
 
+import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,8 +10,6 @@ import java.nio.file.Path;
 ///
 /// @param path not a symbolic link
 record Volume(Path path) {
-
-    static final String KEPT = ".upgraded-";
 
     private static final int LINKS_MAX = 40;
 
@@ -28,7 +27,7 @@ record Volume(Path path) {
     }
 
     Path work() {
-        return beside(".upgrade");
+        return SideFile.UPGRADE_WORK.of(path);
     }
 
     Path next() {
@@ -41,10 +40,6 @@ record Volume(Path path) {
 
     /// Where a rollback keeps the upgraded data.
     Path kept(String id) {
-        return beside(KEPT + id);
-    }
-
-    Path beside(String suffix) {
-        return path.resolveSibling(path.getFileName() + suffix);
+        return SideFile.ROLLED_BACK.of(path, id);
     }
 }

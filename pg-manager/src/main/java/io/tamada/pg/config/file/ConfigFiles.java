@@ -2,6 +2,7 @@ package io.tamada.pg.config.file;
 
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerConfig;
@@ -68,7 +69,7 @@ public final class ConfigFiles {
 
     /// Whether an agent has managed these files before.
     public boolean areManaged() {
-        return Files.exists(baseConf()) || Files.exists(data.file(ServerSettings.DYNAMIC_COPY));
+        return Files.exists(baseConf()) || Files.exists(SideFile.DYNAMIC_COPY.of(data.root()));
     }
 
     private Path baseConf() {
@@ -421,7 +422,7 @@ public final class ConfigFiles {
         }
         Path base = settings.get().customConf == null ? included(null) : null;
         write(
-                data.file(SourceFiles.FILE),
+                SideFile.CONFIGURATION_MODES.of(data.root()),
                 SourceFiles.describe(
                         backups().keySet(),
                         // Only the record of a separate directory is kept current.
@@ -460,7 +461,11 @@ public final class ConfigFiles {
         if (settings.get().customConf == null) {
             files.add(baseConf());
         }
-        files.forEach(file -> result.put(file, data.file(file.getFileName() + ".backup")));
+        files.forEach(file ->
+                result.put(
+                        file,
+                        SideFile.CONFIGURATION_COPY.of(
+                                data.root(), String.valueOf(file.getFileName()))));
         return result;
     }
 

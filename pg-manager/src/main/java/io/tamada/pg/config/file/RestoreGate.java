@@ -2,6 +2,7 @@ package io.tamada.pg.config.file;
 
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,7 @@ public final class RestoreGate {
 
     public static final String SETTING = "restore_command";
 
-    private static final String SCRIPT = "tamada.restore";
+    private static final String SCRIPT = SideFile.RESTORE_SCRIPT.fileName();
 
     /// The working directory of `pg_rewind` may hold other users' files, hence `-O`.
     private static final String CALL =
@@ -158,6 +159,6 @@ public final class RestoreGate {
     /// Tells the running script that its children are about to be killed on purpose. The exit
     /// status of a killed program would otherwise stop the server.
     public void announceKill() throws IOException {
-        Files.deleteIfExists(data.file("pg_snapshots/tamada.open"));
+        Files.deleteIfExists(SideFile.RESTORE_STATE.of(data.root(), "open"));
     }
 }

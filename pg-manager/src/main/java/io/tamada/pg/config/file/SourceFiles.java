@@ -4,6 +4,7 @@ import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,6 @@ import java.util.TreeMap;
 /// What the copies of the configuration files do not show of their originals. It travels with them
 /// in the data directory.
 record SourceFiles(ConfigDocument record) {
-    static final String FILE = "tamada.config.files";
 
     /// Returns the content of the file.
     ///
@@ -40,7 +40,10 @@ record SourceFiles(ConfigDocument record) {
     static SourceFiles read(DataDirectory data) {
         try {
             return new SourceFiles(
-                    ConfigDocument.of(Json.parseObject(Files.readString(data.file(FILE)))));
+                    ConfigDocument.of(
+                            Json.parseObject(
+                                    Files.readString(
+                                            SideFile.CONFIGURATION_MODES.of(data.root())))));
         } catch (IOException | JsonException _) {
             return new SourceFiles(ConfigDocument.EMPTY);
         }

@@ -1,4 +1,4 @@
-package io.tamada.pg.timeline;
+package io.tamada.pg.data;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
@@ -31,11 +31,11 @@ import java.util.Map;
 /// `pg_rewind` keeps the target's segment with the fork point if the source no longer has it. A
 /// recovery that does not get the new timeline's first segment falls back on that one, and replays
 /// the abandoned records onto the rewound data.
-public final class AbandonedWal {
+public final class RewoundWal {
 
     private static final int BUFFER_BYTES = 1 << 16;
 
-    private AbandonedWal() {}
+    private RewoundWal() {}
 
     /// Does nothing unless the data was rewound and has not been started since. Can be repeated.
     ///
@@ -74,8 +74,8 @@ public final class AbandonedWal {
             throws IOException {
         Map<Timeline, Lsn> present = beginnings(latest, history);
         List<String> erased = new ArrayList<>();
-        WalQueue wal = new WalQueue(data.walDirectory());
-        for (String name : DataDirectory.names(wal.directory(), _ -> true)) {
+        Path wal = data.walDirectory();
+        for (String name : DataDirectory.names(wal, _ -> true)) {
             WalSegment segment = WalSegment.parse(name, size);
             if (segment == null) {
                 continue;
@@ -85,15 +85,15 @@ public final class AbandonedWal {
                             ? 0
                             : validBytes(segment, latest, history);
             if (valid == 0) {
-                Files.deleteIfExists(wal.ready(name));
-                Files.delete(wal.file(name));
+                Files.deleteIfExists(new WalQueue(wal).ready(name));
+                Files.delete(wal.resolve(name));
                 erased.add(name);
-            } else if (valid < size && !endsWithZeros(wal.file(name), valid)) {
+            } else if (valid < size && !endsWithZeros(wal.resolve(name), valid)) {
                 cut(wal, name, valid, size);
                 erased.add(name);
             }
         }
-        DurableFiles.sync(wal.directory());
+        DurableFiles.sync(wal);
         return erased;
     }
 
@@ -143,23 +143,27 @@ public final class AbandonedWal {
     }
 
     /// Writes a new file, because `restore_command` may have made a link into the archive.
-    private static void cut(WalQueue wal, String name, long valid, long size) throws IOException {
-        // The archive must get the complete segment or none.
-        Files.write(wal.statuses().resolve(name + ".done"), new byte[0]);
-        Files.deleteIfExists(wal.ready(name));
-        DurableFiles.sync(wal.statuses());
-        Path staged = wal.file("tamada.download");
-        Files.copy(wal.file(name), staged, StandardCopyOption.REPLACE_EXISTING);
-        Files.setPosixFilePermissions(staged, DurableFiles.permissionsIn(wal.directory()));
-        try (FileChannel file = FileChannel.open(staged, StandardOpenOption.WRITE)) {
-            file.truncate(valid);
-            // A WAL receiver may continue the file, and must not run out of space in a hole.
-            ByteBuffer zeros = ByteBuffer.allocate(BUFFER_BYTES);
-            for (long at = valid; at < size; ) {
-                at += file.write(zeros.clear().limit((int) Math.min(BUFFER_BYTES, size - at)), at);
-            }
-            file.force(true);
-        }
-        DurableFiles.move(staged, wal.file(name));
+    private static void cut(Path wal, String name, long valid, long size) throws IOException {
+        StagedSegment.install(
+                wal,
+                name,
+                staged -> {
+                    Files.copy(wal.resolve(name), staged, StandardCopyOption.REPLACE_EXISTING);
+                    Files.setPosixFilePermissions(staged, DurableFiles.permissionsIn(wal));
+                    try (FileChannel file = FileChannel.open(staged, StandardOpenOption.WRITE)) {
+                        file.truncate(valid);
+                        // A WAL receiver may continue the file, and must not run out of space in a
+                        // hole.
+                        ByteBuffer zeros = ByteBuffer.allocate(BUFFER_BYTES);
+                        for (long at = valid; at < size; ) {
+                            at +=
+                                    file.write(
+                                            zeros.clear()
+                                                    .limit((int) Math.min(BUFFER_BYTES, size - at)),
+                                            at);
+                        }
+                        file.force(true);
+                    }
+                });
     }
 }

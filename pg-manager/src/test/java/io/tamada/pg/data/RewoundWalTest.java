@@ -1,4 +1,4 @@
-package io.tamada.pg.timeline;
+package io.tamada.pg.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class AbandonedWalTest {
+class RewoundWalTest {
 
     private static final int SIZE = 1 << 20;
 
@@ -38,7 +38,7 @@ class AbandonedWalTest {
     }
 
     private void erase(int latest, String history, Map<Timeline, Lsn> former) throws IOException {
-        AbandonedWal.erase(
+        RewoundWal.erase(
                 new DataDirectory(data),
                 SIZE,
                 Timeline.of(latest),
