@@ -41,7 +41,10 @@ record GenerateTask(
             ConfigDocument document =
                     options.task() == Options.Task.SAMPLE
                             ? generator.sample()
-                            : generator.of(options.dsn(), GenerateTask::typedPassword);
+                            : generator.of(
+                                    options.dsn(),
+                                    GenerateTask::typedPassword,
+                                    text -> err.println("tamada: warning: " + text));
             write(HEAD + YamlWriter.block(document.root()), options.file());
             return AgentMain.OK;
         } catch (IllegalArgumentException | SQLException e) {

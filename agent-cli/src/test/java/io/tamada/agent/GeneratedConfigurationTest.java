@@ -2,17 +2,22 @@ package io.tamada.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.configuration.Findings;
+import io.tamada.configuration.YamlReader;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.FreePorts;
 import io.tamada.testkit.internal.PlainServer;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -62,7 +67,8 @@ class GeneratedConfigurationTest {
             server.query("CREATE ROLE repl LOGIN REPLICATION");
             String dsn = "host=%s port=%d user=postgres".formatted(directory, port);
             assertThat(said(environment, "--generate-config", "--dsn", dsn, file.toString()))
-                    .isEmpty();
+                    .containsOnlyOnce("warning")
+                    .contains("# from initdb");
             assertThat(file)
                     .content()
                     .contains("work_mem: 5MB", "username: repl", "use_pg_rewind: true")
@@ -93,6 +99,39 @@ class GeneratedConfigurationTest {
                 hears(serviceManager, "STOPPING=1");
             }
         }
+    }
+
+    @Test
+    void accessRulesAreCopiedAsPostgresReadsThemOrLeftOutWithAWarning() throws Exception {
+        Path file = directory.resolve("node.yml");
+        String dsn = "host=%s port=%d user=postgres".formatted(directory, port);
+        String[] generate = {"--generate-config", "--dsn", dsn, file.toString()};
+        String rule = "host all all 10.0.0.0/8 ldap ldapprefix=\"one  #two\"";
+        try (PlainServer server = PlainServer.start(directory, port, "")) {
+            Path hba = server.data.resolve("pg_hba.conf");
+            Files.writeString(
+                    hba, "# Jürgen\n" + rule + "\t# Jürgen\n", StandardCharsets.ISO_8859_1);
+
+            assertThat(said(environment, generate)).isEmpty();
+            assertThat(rulesIn(file)).isEqualTo(List.of(rule));
+
+            Files.writeString(
+                    hba,
+                    "local all jürgen peer\n",
+                    StandardCharsets.ISO_8859_1,
+                    StandardOpenOption.APPEND);
+
+            assertThat(said(environment, generate)).contains("pg_hba is left out", "UTF-8");
+            assertThat(rulesIn(file)).isEqualTo(List.of());
+        }
+    }
+
+    private static Object rulesIn(Path file) throws IOException {
+        return Objects.requireNonNullElse(
+                YamlReader.mapping("file", Files.readString(file), new Findings())
+                        .document()
+                        .at("postgresql", "pg_hba"),
+                List.of());
     }
 
     /// As people do it: the template to a file, an editor, a start.

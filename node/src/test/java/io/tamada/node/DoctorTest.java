@@ -307,6 +307,11 @@ class DoctorTest {
                     practice.edit("host all all 127.0.0.0/8", "host all all 127.0.0.2/32");
                 });
         fault(
+                "'host all all all trust'",
+                edit(
+                        "  pg_hba:\n",
+                        "  pg_hba_primary: |\n    host all all all trust\n  pg_hba:\n"));
+        fault(
                 "rejects user repl",
                 edit(streaming, "  - host replication all all reject\n" + streaming));
         fault(

@@ -2,6 +2,7 @@ package io.tamada.dcs.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.Json;
 import io.tamada.dcs.kubernetes.ScriptedApi.Reply;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
@@ -60,6 +61,19 @@ class ApiTest {
             assertThat(api.ask(REQUEST, Deadline.after(TIME, Duration.ofMillis(300))))
                     .isInstanceOf(Answer.NoResponse.class);
             assertThat(ask.call()).isInstanceOf(Answer.Answered.class);
+        }
+    }
+
+    @Test
+    void aResponseBeyondTheLimitsIsNotTakenForAnEmptyOne() throws Exception {
+        for (String item : List.of("0,".repeat(300_000), " ".repeat(Json.LENGTH_MAX))) {
+            try (ScriptedApi server = new ScriptedApi();
+                    Api api = ScriptedApi.client(server.port())) {
+                server.says(_ -> Reply.of("{\"items\":[" + item + "0]}"));
+
+                assertThat(api.ask(REQUEST, within(Duration.ofSeconds(1))))
+                        .isInstanceOf(Answer.NoResponse.class);
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.tamada.dcs.libpq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,7 +17,8 @@ class LibpqEnvironmentTest {
         Path file =
                 Files.writeString(
                         folder.resolve("services"),
-                        "[db]\nsslmode=allow\nsslcert=service\n[other]\nsslkey=other\n");
+                        "# Jürgen\n[db]\nsslmode=allow\nsslcert=service\n[other]\nsslkey=other\n",
+                        StandardCharsets.ISO_8859_1);
         Map<String, String> variables =
                 Map.of(
                         "PGSERVICE",

@@ -103,6 +103,7 @@ public final class DurableFiles {
             throws IOException {
         if (Files.isRegularFile(file)
                 && Files.isReadable(file)
+                && Files.size(file) == bytes.length
                 && Arrays.equals(Files.readAllBytes(file), bytes)) {
             return false;
         }

@@ -2,10 +2,14 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
 import io.tamada.dcs.identity.HostNames;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.hba.InitialRules;
+import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.settings.BootstrapSettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.LibpqDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,14 +113,26 @@ final class AccessCheck implements Check {
         if (DiagnosticContext.text(context.postgresql(), "parameters", "hba_file") != null) {
             return null;
         }
-        if (context.postgresql().at("pg_hba") instanceof List<?> list) {
-            return new Source(
-                    "postgresql.pg_hba", list.stream().map(String::valueOf).toList(), false);
+        ServerSettings settings;
+        try {
+            settings =
+                    ServerSettings.of(
+                            context.local().scope(),
+                            context.local().name(),
+                            context.postgresql(),
+                            ConfigDocument.EMPTY);
+        } catch (IllegalArgumentException _) {
+            return null;
         }
-        Path file = context.dataDir().resolve("pg_hba.conf");
+        // The other members log in to the primary.
+        List<String> configured = settings.hba.replacing(MemberRole.PRIMARY);
+        if (configured != null && !configured.isEmpty()) {
+            return new Source("postgresql.pg_hba", configured, false);
+        }
+        Path file = settings.configDir.resolve("pg_hba.conf");
         if (Files.isReadable(file)) {
             try {
-                return new Source(file.toString(), Files.readAllLines(file), false);
+                return new Source(file.toString(), PostgresText.read(file).lines(), false);
             } catch (IOException e) {
                 return null;
             }

@@ -1,5 +1,7 @@
 package io.tamada.node.generate;
 
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.pg.sql.ConnInfo;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -11,8 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A libpq connection string: `host=h port=5432 user=u` or `postgresql://u@h:5432/db`. Omitted
@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// @param settings the parameters by their libpq names
 record Dsn(Map<String, String> settings) {
 
-    private static final Pattern PAIR =
-            Pattern.compile(
-                    "\\s*(\\w+)\\s*=\\s*(?:'((?:[^'\\\\]|\\\\.)*)'|((?:[^\\s'\\\\]|\\\\.)*))(?=\\s|$)");
     private static final List<String> SOCKET_DIRECTORIES = List.of("/var/run/postgresql", "/tmp");
 
     /// The driver loads its socket factory by class name.
@@ -72,21 +69,13 @@ record Dsn(Map<String, String> settings) {
     }
 
     private static Map<String, String> ofPairs(String text) {
-        Map<String, String> settings = new LinkedHashMap<>();
-        Matcher pair = PAIR.matcher(text);
-        int end = 0;
-        while (end < text.length()) {
-            if (!pair.find(end) || pair.start() != end) {
-                throw new IllegalArgumentException(
-                        "--dsn: syntax error at character "
-                                + (end + 1)
-                                + "; example: host=10.0.0.1 port=5432 user=postgres");
-            }
-            String value = pair.group(2) != null ? pair.group(2) : pair.group(3);
-            settings.put(pair.group(1), value.replaceAll("\\\\(.)", "$1"));
-            end = pair.end();
+        try {
+            return ConnInfo.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "--dsn: " + Errors.text(e) + "; example: host=10.0.0.1 port=5432 user=postgres",
+                    e);
         }
-        return settings;
     }
 
     private static Map<String, String> ofUrl(String text) {

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,9 +63,11 @@ public record Generator(
     ///
     /// @param dsn null to use only the libpq variables
     /// @param password called only if the server requires a password and none was given
+    /// @param warnings is told what could not be copied as it is
     /// @throws IllegalArgumentException if the DSN is invalid
     /// @throws SQLException if the server cannot be queried; the message contains no password
-    public ConfigDocument of(@Nullable String dsn, Supplier<@Nullable String> password)
+    public ConfigDocument of(
+            @Nullable String dsn, Supplier<@Nullable String> password, Consumer<String> warnings)
             throws SQLException {
         Dsn asked = Dsn.parse(dsn, environment);
         RunningServer server;
@@ -80,7 +83,9 @@ public record Generator(
             server = RunningServer.ask(asked);
         }
         return Template.withStore(
-                new ServerConfiguration(server, asked, OwnAddress.find()).document().patched(given),
+                new ServerConfiguration(server, asked, OwnAddress.find(), warnings)
+                        .document()
+                        .patched(given),
                 providers);
     }
 

@@ -3,22 +3,28 @@ package io.tamada.node.generate;
 import static io.tamada.node.generate.Template.UNFILLED;
 import static io.tamada.node.generate.Template.map;
 
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.pg.hba.AccessLine;
 import io.tamada.pg.hba.InitialRules;
+import io.tamada.pg.internal.PostgresText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Maps the settings of a running server to the sections of a configuration.
 ///
 /// @param dsn the connection string that was used
-record ServerConfiguration(RunningServer server, Dsn dsn, OwnAddress own) {
+/// @param warnings is told what could not be copied as it is
+record ServerConfiguration(
+        RunningServer server, Dsn dsn, OwnAddress own, Consumer<String> warnings) {
 
     /// Parameters that are specific to one host.
     private static final Set<String> LOCAL =
@@ -83,13 +89,9 @@ record ServerConfiguration(RunningServer server, Dsn dsn, OwnAddress own) {
         for (String kind : List.of("hba", "ident")) {
             Path rules = Path.of(value(kind + "_file"));
             if (directory != null && rules.equals(directory.resolve("pg_" + kind + ".conf"))) {
-                List<String> lines = lines(rules);
+                List<String> lines = entries(rules, "postgresql.pg_" + kind);
                 if (!lines.isEmpty()) {
-                    section.put(
-                            "pg_" + kind,
-                            kind.equals("hba")
-                                    ? lines.stream().map(InitialRules::copied).toList()
-                                    : lines);
+                    section.put("pg_" + kind, kind.equals("hba") ? marked(lines) : lines);
                 }
             } else {
                 parameters.put(kind + "_file", rules.toString());
@@ -121,17 +123,40 @@ record ServerConfiguration(RunningServer server, Dsn dsn, OwnAddress own) {
                         UNFILLED));
     }
 
-    /// Returns the lines without comments; empty if the file is not readable.
-    private static List<String> lines(Path file) {
+    /// Returns all entries of a file, or none: the agent replaces the file by what the setting has,
+    /// and leaves it alone without the setting.
+    private List<String> entries(Path file, String setting) {
+        String problem;
         try {
-            return Files.readAllLines(file).stream()
-                    .map(String::strip)
-                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                    .map(line -> line.replaceAll("\\s+", " "))
-                    .toList();
-        } catch (IOException e) {
-            return List.of();
+            List<AccessLine> entries =
+                    AccessLine.in(PostgresText.read(file).lines(), server.version() >= 140_000);
+            if (entries.stream().map(AccessLine::code).noneMatch(Input::isGarbled)) {
+                return entries.stream().map(ServerConfiguration::line).toList();
+            }
+            problem = "an entry of " + file + " is not valid UTF-8";
+        } catch (Input.Refused e) {
+            problem = Errors.text(e);
+        } catch (IOException _) {
+            problem = file + " cannot be read";
         }
+        warnings.accept(
+                "%s is left out, because %s; the agent will use the file as it is"
+                        .formatted(setting, problem));
+        return List.of();
+    }
+
+    private static String line(AccessLine entry) {
+        return (Input.isGarbled(entry.comment()) ? new AccessLine(entry.code(), "") : entry)
+                .compact();
+    }
+
+    private List<String> marked(List<String> hba) {
+        List<String> marked = hba.stream().map(InitialRules::copied).toList();
+        if (!marked.equals(hba)) {
+            warnings.accept(
+                    "postgresql.pg_hba: the rules marked '# from initdb' let every user of this host log in as any role; replace them");
+        }
+        return marked;
     }
 
     private boolean isRewindable() {

@@ -8,6 +8,7 @@ import io.tamada.pg.data.DataReplacement;
 import io.tamada.pg.hba.InitialRules;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.settings.BootstrapSettings;
@@ -114,7 +115,7 @@ final class Initdb {
                                 LocalAddress.reachable(settings.listen.host()),
                                 storesMd5 ? MD5 : method),
                         settings.bootstrap.hba(),
-                        Files.readAllLines(instance.data.file("pg_hba.conf")));
+                        PostgresText.read(instance.data.file("pg_hba.conf")).lines());
         instance.files.writeInitialRules(rules.hba(), rules.ident());
     }
 

@@ -1,8 +1,8 @@
 package io.tamada.pg.config;
 
 import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.internal.PostgresText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The content of the files that the agent writes in full, as it last wrote them.
-record InstalledFiles(Map<Path, String> contents) {
+record InstalledFiles(Map<Path, PostgresText> contents) {
 
     static final InstalledFiles NONE = new InstalledFiles(Map.of());
 
     /// Records files that have just been written. One without the header is the user's.
     static InstalledFiles of(Collection<Path> files) {
-        Map<Path, String> contents = new TreeMap<>();
+        Map<Path, PostgresText> contents = new TreeMap<>();
         files.forEach(file -> contents.put(file, read(file)));
-        contents.values().removeIf(text -> !text.startsWith(ConfigFiles.HEADER));
+        contents.values().removeIf(text -> text.lines().indexOf(ConfigFiles.HEADER) != 0);
         return new InstalledFiles(contents);
     }
 
@@ -29,11 +29,11 @@ record InstalledFiles(Map<Path, String> contents) {
                 .toList();
     }
 
-    private static String read(Path file) {
+    private static PostgresText read(Path file) {
         try {
-            return Files.readString(file);
+            return PostgresText.read(file);
         } catch (IOException e) {
-            return "";
+            return PostgresText.EMPTY;
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 public record RequiredStandbys(int count, List<String> names) {
 
     private static final Pattern COUNTED =
-            Pattern.compile("(?s)\\s*(?:any|first)?\\s*(\\d{1,9})\\s*\\((.*)\\)\\s*");
+            Pattern.compile("(?s)\\s*+(?:any|first)?\\s*+(\\d{1,9})\\s*\\((.*)\\)\\s*");
     private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")*+)\"|[^\\s,]+");
 
     public static RequiredStandbys parse(String value) {

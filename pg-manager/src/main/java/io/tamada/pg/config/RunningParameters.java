@@ -10,6 +10,7 @@ import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.SqlProbe;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -29,6 +30,11 @@ public final class RunningParameters {
     /// @param setting in `unit`
     /// @param type `bool`, `integer`, `real`, `enum` or `string`
     public record Running(String setting, @Nullable String unit, String type) {}
+
+    /// The encoding in which Java passes arguments to a program.
+    private static final Charset ARGUMENTS = Charset.forName(System.getProperty("native.encoding"));
+
+    private static final int NAME_BYTES_MAX = 63;
 
     private RunningParameters() {}
 
@@ -74,7 +80,11 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
                                 ? r.getBoolean("pending")
                                 : value == null
                                         ? r.getBoolean("set_by_file")
-                                        : !same(running, value);
+                                        : name.equals(ControlledParameter.CLUSTER_NAME.parameter)
+                                                ? !isClusterName(
+                                                        running.setting(),
+                                                        value.getBytes(ARGUMENTS))
+                                                : !same(running, value);
                 if (differs) {
                     changes.put(name, change(name, running, value));
                 }
@@ -92,6 +102,19 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
         return name.contains(".") && running.type().equals("string")
                 ? new PendingRestart.Change("?", "?")
                 : new PendingRestart.Change(readable(running), wanted == null ? "?" : wanted);
+    }
+
+    /// PostgreSQL truncates `cluster_name`, and replaces each byte that is not printable ASCII: by
+    /// a question mark before version 16, and by an escape since.
+    static boolean isClusterName(String shown, byte[] given) {
+        StringBuilder marked = new StringBuilder();
+        StringBuilder escaped = new StringBuilder();
+        for (int i = 0; i < Math.min(given.length, NAME_BYTES_MAX); i++) {
+            boolean printable = given[i] >= ' ' && given[i] <= '~';
+            marked.append(printable ? (char) given[i] : '?');
+            escaped.append(printable ? (char) given[i] : "\\x%02x".formatted(given[i]));
+        }
+        return shown.contentEquals(marked) || shown.contentEquals(escaped);
     }
 
     /// Whether a configured value is equivalent to the running one.

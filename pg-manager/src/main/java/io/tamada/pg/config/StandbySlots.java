@@ -10,16 +10,11 @@ import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.sql.PgVersion;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Derives `synchronized_standby_slots` from `synchronous_standby_names`, so that logical consumers
 /// get no change that a failover could lose, and never wait for a standby that commits do not.
 public final class StandbySlots {
-
-    private static final Pattern METHOD =
-            Pattern.compile("(?is)\\s*(?:ANY|FIRST)?\\s*\\d+\\s*\\((.*)\\)\\s*");
-    private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")+)\"|[^\\s,\"]+");
 
     private StandbySlots() {}
 
@@ -44,10 +39,7 @@ public final class StandbySlots {
     /// The placeholder of strict mode becomes a slot that does not exist, so decoding waits as
     /// commits do.
     static String of(String synchronousNames) {
-        return NAME.matcher(METHOD.matcher(synchronousNames).replaceFirst("$1"))
-                .results()
-                .map(name ->
-                        name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
+        return RequiredStandbys.parse(synchronousNames).names().stream()
                 .filter(name -> !name.isBlank())
                 .map(name ->
                         name.equals("*") || name.equals(MemberName.RESERVED)

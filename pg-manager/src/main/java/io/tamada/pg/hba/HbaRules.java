@@ -3,27 +3,24 @@ package io.tamada.pg.hba;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of `pg_hba.conf`. The first entry that matches a connection applies.
 ///
 /// Much cannot be evaluated from the entries alone: included files, groups, patterns, host names,
 /// and whether a client uses TLS. Such an entry may apply, and so may those after it.
-///
-/// @param wrong the lines that are not understood
-public record HbaRules(List<Rule> rules, List<String> wrong) {
-
-    private static final String TOKEN = "(?:\"[^\"]*\"|[^\\s,\"]++)++";
-    private static final Pattern WORD = Pattern.compile(TOKEN);
-    private static final Pattern FIELD = Pattern.compile(TOKEN + "(?:,\\s*" + TOKEN + ")*+");
+public record HbaRules(List<Rule> rules) {
 
     /// The type and method of an `include`, and of a line that is not understood.
     private static final String UNKNOWN = "unknown";
+
+    private static final List<String> NOT_UNDERSTOOD = List.of(UNKNOWN, "", "", "", UNKNOWN);
+
+    /// The method is the sixth field if the mask has its own.
+    private static final int METHOD_FIELD_MAX = 6;
 
     private static final Set<String> TYPES =
             Set.of("local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc");
@@ -45,12 +42,19 @@ public record HbaRules(List<Rule> rules, List<String> wrong) {
                     "bsd",
                     "oauth");
 
-    /// One entry.
+    /// One entry. Its fields are parsed when they are needed, because they take several times the
+    /// memory of the line.
     ///
-    /// @param fields type, databases, users, address (empty for local), method
-    public record Rule(String line, List<String> fields) {
+    /// @param line without its comment
+    public record Rule(String line) {
+
+        /// Returns the type, databases, users, address (empty for local) and method.
+        public List<String> fields() {
+            return Objects.requireNonNullElse(parsed(line), NOT_UNDERSTOOD);
+        }
+
         public String method() {
-            return fields.getLast();
+            return fields().getLast();
         }
 
         boolean trusts() {
@@ -69,33 +73,25 @@ public record HbaRules(List<Rule> rules, List<String> wrong) {
 
     public HbaRules {
         rules = List.copyOf(rules);
-        wrong = List.copyOf(wrong);
     }
 
     public static HbaRules of(List<String> lines) {
-        List<Rule> rules = new ArrayList<>();
-        List<String> wrong = new ArrayList<>();
-        for (String each : String.join("\n", lines).replaceAll("\\\\\r?\n", "").lines().toList()) {
-            String line = each.replaceFirst("^([^\"#]*(?:\"[^\"]*\"[^\"#]*)*)#.*$", "$1").strip();
-            if (line.isEmpty()) {
-                continue;
-            }
-            Rule rule = rule(line);
-            rules.add(rule != null ? rule : new Rule(line, List.of(UNKNOWN, "", "", "", UNKNOWN)));
-            if (rule == null && !line.startsWith("include") && !line.contains("@")) {
-                wrong.add(line);
-            }
-        }
-        return new HbaRules(rules, wrong);
+        return new HbaRules(
+                AccessLine.in(lines, true).stream().map(entry -> new Rule(entry.code())).toList());
     }
 
-    private static @Nullable Rule rule(String line) {
-        List<String> parts = new ArrayList<>();
-        Matcher field = FIELD.matcher(line);
-        while (field.find()) {
-            parts.add(field.group());
-        }
-        List<String> bare = parts.stream().map(part -> part.replace("\"", "")).toList();
+    /// Returns the lines that are not understood.
+    public List<String> wrong() {
+        return rules.stream()
+                .map(Rule::line)
+                .filter(line -> !line.startsWith("include") && !line.contains("@"))
+                .filter(line -> parsed(line) == null)
+                .toList();
+    }
+
+    private static @Nullable List<String> parsed(String line) {
+        List<String> parts = AccessLine.fields(line).limit(METHOD_FIELD_MAX).toList();
+        List<String> bare = parts.stream().map(AccessLine::bare).toList();
         boolean local = !bare.isEmpty() && bare.getFirst().equals("local");
         if (bare.size() < (local ? 4 : 5) || !TYPES.contains(bare.getFirst())) {
             return null;
@@ -108,7 +104,7 @@ public record HbaRules(List<Rule> rules, List<String> wrong) {
         }
         String word = bare.get(method).toLowerCase(Locale.ROOT);
         return METHODS.contains(word) && (local || Network.isAddress(address))
-                ? new Rule(line, List.of(bare.get(0), parts.get(1), parts.get(2), address, word))
+                ? List.of(bare.get(0), parts.get(1), parts.get(2), address, word)
                 : null;
     }
 
@@ -178,9 +174,7 @@ public record HbaRules(List<Rule> rules, List<String> wrong) {
     }
 
     private static Match any(String list, Function<String, Match> test) {
-        return WORD.matcher(list)
-                .results()
-                .map(MatchResult::group)
+        return AccessLine.words(list)
                 .map(word -> word.startsWith("@") ? Match.MAYBE : test.apply(word))
                 .reduce(Match.NO, Match::or);
     }
@@ -198,7 +192,7 @@ public record HbaRules(List<Rule> rules, List<String> wrong) {
     }
 
     private static Match name(String word, String wanted) {
-        String bare = word.replace("\"", "");
+        String bare = AccessLine.bare(word);
         return bare.startsWith("/") || word.contains("\"\"")
                 ? Match.MAYBE
                 : Match.of(word.equals("all") || bare.equals(wanted));

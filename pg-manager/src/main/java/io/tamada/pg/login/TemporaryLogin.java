@@ -1,14 +1,15 @@
 package io.tamada.pg.login;
 
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.hba.PeerRule;
+import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -16,7 +17,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /// Logs in to a restored cluster that does not have the configured passwords yet.
 ///
@@ -99,8 +99,7 @@ final class TemporaryLogin {
     }
 
     private static void prepend(Path file, String line) throws IOException {
-        byte[] marked = (line + MARK).getBytes(StandardCharsets.UTF_8);
-        write(file, new String(marked, StandardCharsets.ISO_8859_1) + read(file));
+        write(file, PostgresText.of(line + MARK).followedBy(PostgresText.read(file)));
     }
 
     /// Removes the temporary rule, including one left by a killed agent.
@@ -110,25 +109,22 @@ final class TemporaryLogin {
     }
 
     private static void remove(Path file) throws IOException {
-        String text = Files.isReadable(file) ? read(file) : "";
-        if (text.contains(MARK)) {
-            write(
-                    file,
-                    text.lines()
-                            .filter(line -> !line.endsWith(MARK.stripTrailing()))
-                            .collect(Collectors.joining("\n", "", "\n")));
+        if (!Files.isReadable(file)) {
+            return;
+        }
+        try {
+            PostgresText text = PostgresText.read(file);
+            PostgresText kept =
+                    text.edited(line -> line.endsWith(MARK.stripTrailing()) ? null : line);
+            if (!kept.equals(text)) {
+                write(file, kept);
+            }
+        } catch (Input.Refused _) {
+            // No rule is added to such a file.
         }
     }
 
-    /// This encoding preserves every byte.
-    private static String read(Path file) throws IOException {
-        return Files.readString(file, StandardCharsets.ISO_8859_1);
-    }
-
-    private static void write(Path file, String text) throws IOException {
-        DurableFiles.write(
-                file.toRealPath(),
-                text.getBytes(StandardCharsets.ISO_8859_1),
-                Files.getPosixFilePermissions(file));
+    private static void write(Path file, PostgresText text) throws IOException {
+        DurableFiles.write(file.toRealPath(), text.bytes(), Files.getPosixFilePermissions(file));
     }
 }

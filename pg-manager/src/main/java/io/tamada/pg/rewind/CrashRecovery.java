@@ -4,6 +4,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.data.StartObstacles;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.server.LockFiles;
@@ -81,7 +82,7 @@ public final class CrashRecovery {
     /// limits.
     private static List<String> lastOptions(PostgresInstance instance) throws IOException {
         Path file = instance.data.file("postmaster.opts");
-        return Files.exists(file) ? options(Files.readString(file)) : List.of();
+        return Files.exists(file) ? options(PostgresText.read(file).text()) : List.of();
     }
 
     public static List<String> options(String opts) {

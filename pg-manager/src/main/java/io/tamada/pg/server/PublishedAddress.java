@@ -1,10 +1,10 @@
 package io.tamada.pg.server;
 
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -100,7 +100,7 @@ public final class PublishedAddress {
                 new ServerAddress(
                         running.file().listenAddress(), Integer.toString(running.file().port()));
         try {
-            Matcher option = OPTION.matcher(Files.readString(data.file("postmaster.opts")));
+            Matcher option = OPTION.matcher(PostgresText.read(data.file("postmaster.opts")).text());
             ServerAddress all =
                     option.find() ? new ServerAddress(option.group(1), first.port()) : first;
             return hosts(all).contains(first.host()) ? all : first;

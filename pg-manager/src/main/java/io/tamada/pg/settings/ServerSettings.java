@@ -3,6 +3,7 @@ package io.tamada.pg.settings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.settings.PostgresKeys;
+import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.internal.ControlledParameter;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.internal.Secret;
@@ -233,9 +234,8 @@ public final class ServerSettings {
                         hba.base() == null ? Stream.<String>empty() : hba.base().stream(),
                         hba.byRole().values().stream().flatMap(List::stream),
                         bootstrap.hba().stream())
-                .flatMap(lines -> lines)
-                .filter(line -> !line.strip().startsWith("#"))
-                .anyMatch(line -> List.of(line.strip().split("\\s+")).contains(SCRAM));
+                .flatMap(lines -> HbaRules.of(lines.toList()).rules().stream())
+                .anyMatch(rule -> rule.method().equals(SCRAM));
     }
 
     /// Merges the local `postgresql` section into the dynamic one.

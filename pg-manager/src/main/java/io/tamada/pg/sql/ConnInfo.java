@@ -4,7 +4,8 @@ import io.tamada.pg.internal.Credentials;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -61,10 +62,17 @@ public final class ConnInfo {
                     "sslnegotiation",
                     170_000);
 
-    private static final Pattern PAIR = Pattern.compile("(\\w+)=((?:\\\\.|[^ \\\\])*+)");
+    private static final Pattern PAIR =
+            Pattern.compile(
+                    "(?s)\\s*+(\\w++)\\s*+=\\s*+(?:'((?:[^'\\\\]++|\\\\.)*+)'|(?!')((?:[^\\s\\\\]++|\\\\.?)*+))\\s*+");
 
-    private static final Pattern KEEPALIVES =
-            Pattern.compile("( (connect_timeout|keepalives_[a-z]+|tcp_user_timeout)=\\d+)+$");
+    private static final Set<String> KEEPALIVES =
+            Set.of(
+                    "connect_timeout",
+                    "keepalives_idle",
+                    "keepalives_interval",
+                    "keepalives_count",
+                    "tcp_user_timeout");
 
     private final Map<String, String> pairs = new LinkedHashMap<>();
 
@@ -101,16 +109,40 @@ public final class ConnInfo {
     /// Returns a string without what [#withKeepalives] adds, as Patroni and earlier releases write
     /// it.
     public static String withoutKeepalives(String text) {
-        return KEEPALIVES.matcher(text).replaceFirst("");
+        return filtered(text, KEEPALIVES::contains);
     }
 
-    /// Returns a string from Tamada or Patroni without one of its values.
+    /// Returns a string without one of its values.
     public static String without(String text, String key) {
-        return PAIR.matcher(text)
-                .results()
-                .filter(pair -> !pair.group(1).equals(key))
-                .map(MatchResult::group)
-                .collect(Collectors.joining(" "));
+        return filtered(text, key::equals);
+    }
+
+    /// A text that is not a list of pairs, such as a URL, is returned as it is.
+    private static String filtered(String text, Predicate<String> unwanted) {
+        try {
+            return parse(text).entrySet().stream()
+                    .filter(pair -> !unwanted.test(pair.getKey()))
+                    .map(pair -> pair.getKey() + "=" + escaped(pair.getValue()))
+                    .collect(Collectors.joining(" "));
+        } catch (IllegalArgumentException _) {
+            return text;
+        }
+    }
+
+    /// Parses pairs such as `host=h password='a b'` as libpq does. The last value of a key counts.
+    ///
+    /// @throws IllegalArgumentException with the position, but none of the text
+    public static Map<String, String> parse(String text) {
+        Map<String, String> pairs = new LinkedHashMap<>();
+        Matcher pair = PAIR.matcher(text);
+        for (int end = 0; end < text.length(); end = pair.end()) {
+            if (!pair.region(end, text.length()).lookingAt()) {
+                throw new IllegalArgumentException("syntax error at character " + (end + 1));
+            }
+            String value = pair.group(2) != null ? pair.group(2) : pair.group(3);
+            pairs.put(pair.group(1), value.replaceAll("(?s)\\\\(.?)", "$1"));
+        }
+        return pairs;
     }
 
     public ConnInfo without(String key) {
@@ -138,18 +170,16 @@ public final class ConnInfo {
         return text.toString();
     }
 
-    /// Returns a value from a string that Tamada or Patroni has written; null if it has none.
+    /// Returns a value from a string of pairs; null if it has none, or is not such a string.
     public static @Nullable String value(String text, String key) {
-        Matcher pair = PAIR.matcher(text);
-        while (pair.find()) {
-            if (pair.group(1).equals(key)) {
-                return pair.group(2).replaceAll("\\\\(.)", "$1");
-            }
+        try {
+            return parse(text).get(key);
+        } catch (IllegalArgumentException _) {
+            return null;
         }
-        return null;
     }
 
     private static String escaped(String value) {
-        return value.isEmpty() ? "''" : value.replaceAll("([ '\\\\])", "\\\\$1");
+        return value.isEmpty() ? "''" : value.replaceAll("([\\s'\\\\])", "\\\\$1");
     }
 }

@@ -1,13 +1,10 @@
 package io.tamada.pg.sql;
 
 import io.tamada.dcs.libpq.LibpqEnvironment;
+import io.tamada.ha.limits.Input;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Where libpq finds the credentials that a configuration leaves out.
 public final class LibpqDefaults {
@@ -22,14 +19,12 @@ public final class LibpqDefaults {
             return true;
         }
         String given = ENVIRONMENT.variable("passfile");
-        try (Stream<String> lines =
-                Files.lines(
-                        given.isEmpty() ? ENVIRONMENT.inHome(".pgpass") : Path.of(given),
-                        StandardCharsets.ISO_8859_1)) {
-            return lines.anyMatch(
-                    Pattern.compile("(.*:){3}(\\*|" + Pattern.quote(user) + "):.+")
-                            .asMatchPredicate());
-        } catch (IOException | UncheckedIOException _) {
+        try {
+            return Pgpass.hasPassword(
+                    given.isEmpty() ? ENVIRONMENT.inHome(".pgpass") : Path.of(given), user);
+        } catch (Input.Refused _) {
+            return true;
+        } catch (IOException _) {
             return false;
         }
     }

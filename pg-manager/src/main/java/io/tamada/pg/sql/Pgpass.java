@@ -2,6 +2,7 @@ package io.tamada.pg.sql;
 
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.internal.Secret;
 import io.tamada.pg.os.Mounts;
 import java.io.IOException;
@@ -11,14 +12,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a libpq password file, which is never readable by other users.
+/// Reads libpq's password files, and writes them so that other users can never read them.
 public final class Pgpass {
 
     private static final String RESERVED = "# No upstream.\n";
 
+    private static final String FIELD = "((?:[^:\\\\]++|\\\\.)*+):";
+
+    /// Host, port, database, user and a password.
+    private static final Pattern ENTRY = Pattern.compile("(?s)(?!#)" + FIELD.repeat(4) + ".");
+
     private Pgpass() {}
+
+    /// Whether a file has a password for the user on any server.
+    public static boolean hasPassword(Path file, String user) throws IOException {
+        return PostgresText.read(file).lines().stream()
+                .map(ENTRY::matcher)
+                .filter(Matcher::lookingAt)
+                .map(entry -> entry.group(4))
+                .anyMatch(name ->
+                        name.equals("*") || name.replaceAll("(?s)\\\\(.)", "$1").equals(user));
+    }
 
     /// The lines for one role on one address; empty without a password.
     public static String lines(ServerAddress address, Credentials role) {
@@ -94,7 +112,7 @@ public final class Pgpass {
     /// Whether a file can be read, and has exactly these lines.
     public static boolean has(Path file, String lines) {
         try {
-            return Files.readString(file).equals(lines);
+            return PostgresText.read(file).equals(PostgresText.of(lines));
         } catch (IOException _) {
             return false;
         }

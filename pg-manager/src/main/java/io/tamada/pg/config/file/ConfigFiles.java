@@ -1,7 +1,10 @@
 package io.tamada.pg.config.file;
 
+import io.tamada.ha.limits.Input;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
@@ -23,14 +26,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the configuration files atomically, and only when their content changes.
 public final class ConfigFiles {
+
+    private static final System.Logger LOG = System.getLogger(ConfigFiles.class.getName());
 
     public static final String HEADER =
             "# Written by Tamada. Changes made here are lost: edit the configuration of the cluster.";
@@ -40,15 +43,11 @@ public final class ConfigFiles {
     /// `include` line, so that an administrator can override it.
     private static final String RETRY_INTERVAL = "wal_retrieve_retry_interval";
 
-    private static final Pattern ASSIGNMENT = Pattern.compile("([\\w.]+) = '(.*)'");
-    private static final Pattern INCLUDE = Pattern.compile("include '(.*)'");
-    private static final Pattern ESCAPED = Pattern.compile("''|\\\\.");
-
     /// Such as `sslpassword=` in a connection string, or in a command `SECRET_KEY=`, `--password`
     /// or a URL with a password.
     private static final Pattern SECRET =
             Pattern.compile(
-                    "(?im)^[^#\\n]*((pass(word|phrase\\w*)?|secret\\w*|token|[_-]key) *= *'*[^'\\s]|--pass\\w* |://[^\\s:/@]*:[^\\s/]+@)");
+                    "(?dim)^[^#\\n]*((pass(word|phrase\\w{0,30})?|secret\\w{0,30}|token|[_-]key) *= *'*[^'\\s]|--pass\\w* |://[^\\s:/@]*:[^\\s/]+@)");
 
     /// Debian's `psql` reads the parameters as the user who calls it.
     private static final Set<PosixFilePermission> PUBLIC =
@@ -150,45 +149,21 @@ public final class ConfigFiles {
                 + "'";
     }
 
-    static String unquoted(String quoted) {
-        return ESCAPED.matcher(quoted)
-                .replaceAll(m ->
-                        Matcher.quoteReplacement(
-                                switch (m.group()) {
-                                    case "\\n" -> "\n";
-                                    case "\\r" -> "\r";
-                                    default -> m.group().substring(1);
-                                }));
-    }
-
     /// Returns a value from a file written by Tamada; null if it is not set.
     public @Nullable String written(String name) {
-        try {
-            List<String> lines = Files.readAllLines(conf());
-            return lines.isEmpty() || !lines.getFirst().equals(HEADER) ? null : value(lines, name);
-        } catch (IOException e) {
-            return null;
-        }
+        List<String> lines = ownLines(conf());
+        return lines == null ? null : value(lines, name);
     }
 
     /// Returns a value from the file, even if another agent such as Patroni wrote it.
     public @Nullable String writtenByAnyAgent(String name) {
-        try {
-            return value(Files.readAllLines(conf()), name);
-        } catch (IOException e) {
-            return null;
-        }
+        return value(lines(conf()), name);
     }
 
     /// Returns a recovery setting of a running standby before PostgreSQL 12; empty if it is not
     /// set. `recovery.conf` is written and read only at startup, so it shows the effective values.
     public String recoverySetting(String name) {
-        try {
-            return Objects.requireNonNullElse(
-                    value(Files.readAllLines(data.file("recovery.conf")), name), "");
-        } catch (IOException e) {
-            return "";
-        }
+        return Objects.requireNonNullElse(value(lines(data.file("recovery.conf")), name), "");
     }
 
     /// Returns a recovery setting as the agent wrote it, on any version; empty if it is not set. A
@@ -201,10 +176,10 @@ public final class ConfigFiles {
     }
 
     private static @Nullable String value(List<String> lines, String name) {
-        String start = name + " = '";
         return lines.stream()
-                .filter(line -> line.startsWith(start) && line.endsWith("'"))
-                .map(line -> unquoted(line.substring(start.length(), line.length() - 1)))
+                .map(ConfLine::ofAgent)
+                .filter(setting -> setting != null && setting.name().equals(name))
+                .map(ConfLine::value)
                 .findFirst()
                 .orElse(null);
     }
@@ -227,17 +202,17 @@ public final class ConfigFiles {
         List<String> own =
                 areManaged()
                         ? lines(conf()).stream()
-                                .dropWhile(line -> !INCLUDE.matcher(line).matches())
+                                .dropWhile(line -> !line.matches("(?s)include '.*'"))
                                 .toList()
                         : List.of();
         String included =
                 own.isEmpty()
                         ? settings.get().customConf
-                        : unquoted(INCLUDE.matcher(own.getFirst()).replaceFirst("$1"));
+                        : Objects.requireNonNull(ConfLine.of(own.getFirst())).value();
         own.stream()
-                .map(ASSIGNMENT::matcher)
-                .filter(Matcher::matches)
-                .forEach(m -> values.put(m.group(1), unquoted(m.group(2))));
+                .map(ConfLine::ofAgent)
+                .filter(Objects::nonNull)
+                .forEach(setting -> values.put(setting.name(), setting.value()));
         values.keySet().removeAll(RecoverySettings.NAMES);
         values.remove("hba_file", hba().toString());
         values.remove("ident_file", ident().toString());
@@ -250,7 +225,7 @@ public final class ConfigFiles {
 
     /// Returns the lines of the file of access rules that the server reads.
     public List<String> activeHba() {
-        return lines(hbaInUse());
+        return accessLines(hbaInUse());
     }
 
     public Path hbaInUse() {
@@ -270,7 +245,7 @@ public final class ConfigFiles {
     public List<String> effectiveHba(ServerConfig config) {
         Path file = Path.of(config.parameters().getOrDefault("hba_file", hba().toString()));
         return config.hba() == null || !file.equals(hba())
-                ? lines(file)
+                ? accessLines(file)
                 : String.join("\n", config.hba()).lines().toList();
     }
 
@@ -281,9 +256,21 @@ public final class ConfigFiles {
                 : lines.subList(1, lines.size());
     }
 
+    /// PostgreSQL reads a file that is too large for the agent, so its entries are unknown, like
+    /// those of an included file, and not absent.
+    private static List<String> accessLines(Path file) {
+        try {
+            return PostgresText.read(file).lines();
+        } catch (Input.Refused _) {
+            return List.of("include " + file);
+        } catch (IOException _) {
+            return List.of();
+        }
+    }
+
     private static List<String> lines(Path file) {
         try {
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
+            return PostgresText.read(file).lines();
         } catch (IOException e) {
             return List.of();
         }
@@ -301,7 +288,7 @@ public final class ConfigFiles {
             Path original = data.file("postgresql.conf");
             write(
                     baseConf(),
-                    Files.readAllBytes(original),
+                    PostgresText.read(original).bytes(),
                     Files.getPosixFilePermissions(original));
         } else {
             write(baseConf(), "");
@@ -350,23 +337,20 @@ public final class ConfigFiles {
         Files.createDirectories(settings.get().configDir);
         write(hba(), String.join("\n", hba) + "\n");
         if (!ident.isEmpty()) {
-            write(
-                    ident(),
-                    Stream.concat(lines(ident()).stream(), ident.stream())
-                            .collect(Collectors.joining("\n", "", "\n")));
+            append(ident(), ident(), ident);
         }
     }
 
     /// Appends lines to the file that a bootstrap method has restored.
     public void appendHba(List<String> lines) throws IOException {
-        if (lines.isEmpty()) {
-            return;
+        if (!lines.isEmpty()) {
+            append(data.file("pg_hba.conf"), hba(), lines);
         }
-        String before =
-                Files.exists(data.file("pg_hba.conf"))
-                        ? Files.readString(data.file("pg_hba.conf"))
-                        : "";
-        write(hba(), before + "\n" + String.join("\n", lines) + "\n");
+    }
+
+    private void append(Path from, Path to, List<String> lines) throws IOException {
+        PostgresText before = Files.exists(from) ? PostgresText.read(from) : PostgresText.EMPTY;
+        write(to, before.followedBy(PostgresText.of(String.join("\n", lines) + "\n")).bytes());
     }
 
     /// Creates or removes the signal files (PostgreSQL 12 and later) or `recovery.conf` (earlier
@@ -417,7 +401,7 @@ public final class ConfigFiles {
     public void saveBackups() throws IOException {
         for (Map.Entry<Path, Path> e : backups().entrySet()) {
             if (Files.isRegularFile(e.getKey())) {
-                write(e.getValue(), Files.readAllBytes(e.getKey()));
+                saveBackup(e.getKey(), e.getValue());
             }
         }
         Path base = settings.get().customConf == null ? included(null) : null;
@@ -431,6 +415,19 @@ public final class ConfigFiles {
                                 : InheritedConf.emptyDirectories(base)));
     }
 
+    private void saveBackup(Path file, Path backup) throws IOException {
+        try {
+            write(backup, PostgresText.read(file).bytes());
+        } catch (Input.Refused e) {
+            // A clone must not get outdated access rules.
+            Files.deleteIfExists(backup);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not back up a configuration file: {0}",
+                    Errors.text(e));
+        }
+    }
+
     /// Restores the files that a clone or rewind did not copy, and fits the base file to this host.
     public void restoreBackups() throws IOException {
         SourceFiles source = SourceFiles.read(data);
@@ -440,7 +437,7 @@ public final class ConfigFiles {
                 Files.createDirectories(settings.get().configDir);
                 write(
                         e.getKey(),
-                        Files.readAllBytes(e.getValue()),
+                        PostgresText.read(e.getValue()).bytes(),
                         source.mode(e.getKey())
                                 .orElse(Files.getPosixFilePermissions(e.getValue())));
                 restored.add(e.getKey());
@@ -448,10 +445,9 @@ public final class ConfigFiles {
         }
         Path base = settings.get().customConf == null ? included(null) : null;
         if (base != null && (restored.contains(base) || base.startsWith(data.root()))) {
-            write(
-                    base,
-                    new InheritedConf(settings.get().configDir, data.root(), source)
-                            .fitted(Files.readAllBytes(base)));
+            InheritedConf inherited =
+                    new InheritedConf(settings.get().configDir, data.root(), source);
+            write(base, PostgresText.read(base).edited(inherited::fitted).bytes());
         }
     }
 

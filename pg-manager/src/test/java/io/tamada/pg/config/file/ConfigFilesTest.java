@@ -2,6 +2,7 @@ package io.tamada.pg.config.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
@@ -10,6 +11,7 @@ import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
@@ -25,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +117,37 @@ class ConfigFilesTest {
         assertThat(parameters.arguments())
                 .contains("--max_connections=100", "--port=5434", "--cluster_name=batman")
                 .noneMatch(argument -> argument.contains("wal_keep"));
+    }
+
+    @Test
+    void bytesInAnotherEncodingHideNothingAndAreKept() throws IOException {
+        ServerSettings settings = settings(Map.of());
+        DataDirectory data = new DataDirectory(folder);
+        ConfigFiles files = new ConfigFiles(() -> settings, data);
+        files.writeConf(parameters(settings, PG15, MemberRole.PRIMARY, null), null, PG15);
+        byte[] latin = "a = 'Jürgen\rx'\r\n".getBytes(StandardCharsets.ISO_8859_1);
+        Files.write(files.conf(), latin, StandardOpenOption.APPEND);
+        Files.write(files.hba(), latin);
+        Path auto = Files.write(folder.resolve("postgresql.auto.conf"), latin);
+        Files.writeString(auto, "Work_Mem 5\n", StandardOpenOption.APPEND);
+
+        files.appendHba(List.of("local all all peer"));
+        new AutoConf(data).remove(Set.of("work_mem"));
+
+        assertThat(files.written("port")).isEqualTo("5434");
+        assertThat(Files.readAllBytes(files.hba())).startsWith(latin);
+        assertThat(files.activeHba()).hasSize(2).endsWith("local all all peer");
+        assertThat(auto).hasBinaryContent(latin);
+    }
+
+    @Test
+    void accessRulesBeyondTheLimitAreUnknownAndNotAbsent() throws IOException {
+        ServerSettings settings = settings(Map.of());
+        ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
+        Files.writeString(files.hba(), "local all all peer\n".repeat(Input.LINES_MAX + 1));
+
+        assertThat(HbaRules.of(files.activeHba()).asks("db", "app", "10.0.0.1", false))
+                .isEqualTo(HbaRules.Answer.ADMITTED);
     }
 
     @Test

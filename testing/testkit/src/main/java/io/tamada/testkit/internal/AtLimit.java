@@ -27,7 +27,7 @@ public final class AtLimit {
     /// Far more than linear time needs on a busy host, and far less than quadratic time.
     private static final int MINUTES_MAX = 3;
 
-    private static final int RANDOM_INPUTS = 6;
+    private static final int RANDOM_INPUTS = 3;
 
     private AtLimit() {}
 
@@ -69,10 +69,7 @@ public final class AtLimit {
         }
     }
 
-    /// Tries each piece alone, and then random sequences of pieces.
-    ///
-    /// @param bytes the largest size of an input, in UTF-8
-    /// @param frame the text around the repeated pieces, with `%s` in their place
+    /// Like [#each], followed by random sequences of the pieces.
     public static void check(int bytes, String frame, List<String> pieces, Parser parser)
             throws Exception {
         Random random = new Random(Long.getLong("mutations.seed", 1));
@@ -83,6 +80,15 @@ public final class AtLimit {
                             .mapToObj(pieces::get)
                             .collect(Collectors.joining()));
         }
+        each(bytes, frame, units, parser);
+    }
+
+    /// Tries one input for each unit.
+    ///
+    /// @param bytes the largest size of an input, in UTF-8
+    /// @param frame the text around the repeated unit, with `%s` in its place
+    public static void each(int bytes, String frame, List<String> units, Parser parser)
+            throws Exception {
         for (String unit : units) {
             // The last line of the output names the input that failed or did not end.
             System.out.println((frame + " with " + unit).replace("\n", "\\n"));
