@@ -41,7 +41,7 @@ import io.tamada.pg.data.DataLocation;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.health.ClosedStandbyProbe;
 import io.tamada.pg.health.HealthWatch;
-import io.tamada.pg.health.IdleSlots;
+import io.tamada.pg.replication.IdleSlots;
 import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.health.PositionProbe;
 import io.tamada.pg.health.ReplayTime;

@@ -1,4 +1,4 @@
-package io.tamada.pg.health;
+package io.tamada.pg.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

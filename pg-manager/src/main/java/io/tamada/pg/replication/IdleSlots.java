@@ -1,4 +1,4 @@
-package io.tamada.pg.health;
+package io.tamada.pg.replication;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.LocalPostgres;
@@ -14,7 +14,7 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /// Finds the slots of a primary that nobody reads, before they reach the size at which
-/// [ServerCondition#SLOTS] reports any slot. A declared slot may have a consumer that runs now and
+/// the periodic checks report any slot. A declared slot may have a consumer that runs now and
 /// then, so it is reported only if it is about to fill the disk.
 public final class IdleSlots {
     private static final Duration IDLE = Duration.ofSeconds(15);
