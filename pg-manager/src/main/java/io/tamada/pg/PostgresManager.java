@@ -10,8 +10,6 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.model.SlotDefinition;
-import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
@@ -19,7 +17,6 @@ import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.WalShortage;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
@@ -41,7 +38,6 @@ import io.tamada.pg.data.DataLocation;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.health.ClosedStandbyProbe;
 import io.tamada.pg.health.HealthWatch;
-import io.tamada.pg.replication.IdleSlots;
 import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.health.PositionProbe;
 import io.tamada.pg.health.ReplayTime;
@@ -53,18 +49,12 @@ import io.tamada.pg.health.WalSpace;
 import io.tamada.pg.hooks.Callbacks;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.instance.PostgresInstance;
-import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.ServerRecord;
-import io.tamada.pg.replication.LogicalSlotCopy;
-import io.tamada.pg.replication.ReplicationSlots;
-import io.tamada.pg.replication.ReplicationSource;
-import io.tamada.pg.replication.SlotProof;
-import io.tamada.pg.replication.SlotRecordFile;
-import io.tamada.pg.replication.SynchronousNames;
+import io.tamada.pg.replication.Replication;
 import io.tamada.pg.rewind.DivergedWal;
 import io.tamada.pg.rewind.DivergenceCheck;
 import io.tamada.pg.server.Changes;
@@ -85,7 +75,6 @@ import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
 import io.tamada.pg.timeline.ResentSegment;
 import io.tamada.pg.timeline.TargetTimeline;
-import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -142,15 +131,10 @@ public final class PostgresManager implements PostgresControl {
     private final PositionProbe positions = new PositionProbe();
     private final HealthWatch health;
     private final ServerReadBack readBack;
-    private final IdleSlots idleSlots = new IdleSlots();
     private final PublishedAddress address;
     private final PromotionCheckpoint checkpoint;
     private final Configuration configuration;
-    private final ReplicationSource source;
-    private final SynchronousNames synchronousNames;
-    private final ReplicationSlots slots;
-    private final SlotRecordFile slotRecord = new SlotRecordFile();
-    private final SlotProof slotProof;
+    private final Replication replication;
     private final DivergenceCheck divergence;
     private final DivergedWal divergedWal;
     private final LocalLineage lineage;
@@ -206,7 +190,6 @@ public final class PostgresManager implements PostgresControl {
         this.time = time;
         local = settings;
         background = new Background(time);
-        slotProof = new SlotProof(background);
         standbys = new StandbyWatch(background, session, changes);
         flushes = background.job("copy-mark");
         replayRelease = new ReplayRelease(background);
@@ -225,7 +208,6 @@ public final class PostgresManager implements PostgresControl {
                         changes::notifyListeners,
                         this::maintainFiles);
         walDetector = new MissingWalDetector(background, changes);
-        look = new ServerStateProbe(time, memory, changes, walDetector, slotProof);
         closed = new ClosedStandbyProbe(time, memory);
 
         health = new HealthWatch(background, memory, walDetector, changes, () -> instance);
@@ -254,10 +236,16 @@ public final class PostgresManager implements PostgresControl {
                         archive::fetchHistory);
         configuration =
                 new Configuration(background, memory, callbacks, target, changes, () -> instance);
-        source = new ReplicationSource(configuration, memory, callbacks);
-        synchronousNames = new SynchronousNames(background, configuration, memory, callbacks);
+        replication =
+                new Replication(
+                        background,
+                        () -> current,
+                        () -> instance,
+                        memory,
+                        configuration,
+                        callbacks);
+        look = new ServerStateProbe(time, memory, changes, walDetector, replication);
         readBack = new ServerReadBack(background, configuration::editedFiles);
-        slots = new ReplicationSlots(background);
         divergence = new DivergenceCheck(memory);
         divergedWal = new DivergedWal(background);
         tasks =
@@ -267,7 +255,7 @@ public final class PostgresManager implements PostgresControl {
                         configuration,
                         changes,
                         callbacks,
-                        slotProof,
+                        replication,
                         archive,
                         divergedWal,
                         target);
@@ -463,12 +451,7 @@ public final class PostgresManager implements PostgresControl {
         walShortage = WalSpace.shortage(now, asked, redo);
         replay.update(asked, look.hasRecoveryConflict() || readBack.delaysReplay(), time.nanos());
         isPrimary = seen instanceof LocalPostgres.Primary;
-        slotRecord.update(now.data, asked, restoredSlots(now));
-        idleSlots.update(
-                seen,
-                this::owner,
-                () -> now.data.walDirectory().toFile().getUsableSpace(),
-                time.nanos());
+        replication.observe(asked, memory.creation.isBootstrapping());
         archive.observe(asked, seen, dataFacts.history());
         return seen;
     }
@@ -480,38 +463,9 @@ public final class PostgresManager implements PostgresControl {
         if (asked.running() != null) {
             tasks.seenReady(now);
         }
-        synchronousNames.update(now, asked);
+        replication.maintain(asked);
         archive.maintain(seen, configuration::releaseWal);
         divergedWal.update(now, dataFacts.lineage());
-        // Nothing would copy a slot again during a pause.
-        if (!memory.ordered.cluster().paused()) {
-            slotProof.update(now, asked);
-        }
-    }
-
-    /// Returns the permanent slots while a bootstrap restores data that an agent has managed.
-    private Set<String> restoredSlots(PostgresInstance now) {
-        return memory.creation.isBootstrapping()
-                        && Files.exists(SideFile.RESTORED_DYNAMIC_COPY.of(now.data.root()))
-                ? memory.ordered.cluster().permanentSlots().keySet()
-                : Set.of();
-    }
-
-    /// Without `use_slots` every slot is the operator's. A managed slot that no member or setting
-    /// needs is dropped, except in a pause.
-    private IdleSlots.Owner owner(String name, SlotFacts slot) {
-        ClusterSettings cluster = memory.ordered.cluster();
-        if (!cluster.useSlots()
-                || SlotNames.isTransient(name)
-                || cluster.permanentSlots().containsKey(name)
-                || cluster.ignoreSlots().stream()
-                        .anyMatch(ignored -> ignored.matches(name, slot))) {
-            return IdleSlots.Owner.USER;
-        }
-        if (slot.logical() || !slotRecord.current().managed().contains(name)) {
-            return IdleSlots.Owner.UNKNOWN;
-        }
-        return cluster.paused() ? IdleSlots.Owner.USER : IdleSlots.Owner.AGENT;
     }
 
     /// Includes the identifiers found at startup, because the member key may still contain them.
@@ -564,7 +518,7 @@ public final class PostgresManager implements PostgresControl {
                 .copied(copied)
                 .redo(redo)
                 .walShortage(walShortage)
-                .slotRecord(slotRecord.current())
+                .slotRecord(replication.slotRecord())
                 .refusesQueries(refusesQueries)
                 .restores(instance.settings.bootstrap.custom() != null)
                 .lastUpstream(lastUpstream.current())
@@ -600,7 +554,7 @@ public final class PostgresManager implements PostgresControl {
                         memory.taskProblems.current(),
                         checkpoint.problems(),
                         readBack.problems(),
-                        idleSlots.problems(),
+                        replication.problems(),
                         background.problems(),
                         divergedWal.problems(),
                         archive.problems(),
@@ -673,7 +627,7 @@ public final class PostgresManager implements PostgresControl {
                 if (reloaded.getAndSet(false)) {
                     scripts.repeatFailed(instance.settings);
                 }
-                slotRecord.configured(cluster);
+                replication.configured(cluster);
                 yield configuration.configure(instance, cluster, by);
             }
             case PostgresOrder.Follow(Upstream upstream, boolean leading) -> {
@@ -681,7 +635,7 @@ public final class PostgresManager implements PostgresControl {
                     // An election is about to ask for the end of the WAL.
                     ResentSegment.complete(now.data);
                 }
-                OrderResult result = source.follow(now, upstream, leading, by);
+                OrderResult result = replication.follow(upstream, leading, by);
                 if (result instanceof OrderResult.Done) {
                     archive.follows();
                 }
@@ -690,19 +644,9 @@ public final class PostgresManager implements PostgresControl {
                         : result;
             }
             case PostgresOrder.SetSynchronousStandbys(String value) ->
-                    synchronousNames.set(now, value, by);
-            case PostgresOrder.SyncSlots(var plan) -> {
-                boolean logical =
-                        plan.wanted().values().stream()
-                                .anyMatch(w -> w.definition() instanceof SlotDefinition.Logical);
-                configuration.needFeedback(now, logical && now.data.hasStandbySignal());
-                slotRecord.planned(plan);
-                yield slots.sync(now, plan, slotRecord.probed(), by);
-            }
-            case PostgresOrder.ProveSlots proof -> {
-                configuration.needFeedback(now, true);
-                yield slotProof.prove(now, proof);
-            }
+                    replication.setSynchronousStandbys(value, by);
+            case PostgresOrder.SyncSlots(var plan) -> replication.syncSlots(plan, by);
+            case PostgresOrder.ProveSlots proof -> replication.proveSlots(proof);
             case PostgresOrder.StartCheckpoint() -> {
                 checkpoint.start(now);
                 yield OrderResult.DONE;
@@ -728,9 +672,7 @@ public final class PostgresManager implements PostgresControl {
                     stranger == null
                             ? tasks.run(now, task, progress)
                             : new TaskResult.Failed(stranger, true);
-            if (task instanceof PostgresTask.CopyLogicalSlots) {
-                slots.copyEnded(result);
-            }
+            replication.taskEnded(task, result);
             return result;
         } catch (InterruptedException e) {
             return new TaskResult.Cancelled();
@@ -760,10 +702,7 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public OrderResult checkSlotCopy(Upstream leader, Set<String> names, Deadline by)
             throws InterruptedException {
-        String obstacle = LogicalSlotCopy.obstacle(instance, leader, names);
-        slots.copyEnded(
-                obstacle == null ? TaskResult.success() : new TaskResult.Failed(obstacle, true));
-        return obstacle == null ? OrderResult.DONE : new OrderResult.Failed(obstacle);
+        return replication.checkSlotCopy(leader, names);
     }
 
     @Override

@@ -5,11 +5,9 @@ import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.bootstrap.Bootstrap;
@@ -20,9 +18,7 @@ import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.replication.LogicalSlotCopy;
-import io.tamada.pg.replication.SlotProof;
-import io.tamada.pg.replication.SlotWal;
+import io.tamada.pg.replication.Replication;
 import io.tamada.pg.rewind.CrashRecovery;
 import io.tamada.pg.rewind.DivergedWal;
 import io.tamada.pg.rewind.Rewind;
@@ -35,15 +31,11 @@ import io.tamada.pg.task.ServerStart;
 import io.tamada.pg.task.ServerStop;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
-import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Dispatches the engine's long-running tasks to the components that implement them.
 final class Tasks {
-
-    /// How long a standby may take to reach the consumer of a slot that it copies.
-    private static final Duration CATCH_UP = Duration.ofSeconds(30);
 
     private final ServerRuntimeState memory;
     private final Configuration configuration;
@@ -55,7 +47,7 @@ final class Tasks {
     private final Cloning cloning;
     private final Rewind rewind;
     private final TimeSource time;
-    private final SlotProof slotProof;
+    private final Replication replication;
     private final Archive archive;
     private final Job settling;
 
@@ -65,7 +57,7 @@ final class Tasks {
             Configuration configuration,
             Changes changes,
             RoleCallbacks callbacks,
-            SlotProof slotProof,
+            Replication replication,
             Archive archive,
             DivergedWal diverged,
             TargetTimeline target) {
@@ -82,7 +74,7 @@ final class Tasks {
         cloning = new Cloning(memory, callbacks, diverged);
         rewind = new Rewind(memory, stop, archive, diverged);
 
-        this.slotProof = slotProof;
+        this.replication = replication;
     }
 
     TaskResult run(PostgresInstance instance, PostgresTask task, TaskProgress progress)
@@ -137,7 +129,7 @@ final class Tasks {
             case PostgresTask.Restart(Upstream upstream, Duration timeout) ->
                     restart(instance, upstream, timeout, progress, fence);
             case PostgresTask.Promote order -> {
-                String warning = slotProof.warning();
+                String warning = replication.promotionWarning();
                 TaskResult result =
                         promotion.promote(
                                 instance,
@@ -159,7 +151,10 @@ final class Tasks {
             }
             case PostgresTask.CrashRecovery() -> CrashRecovery.run(instance, memory);
             case PostgresTask.CopyLogicalSlots(Upstream leader, var names) ->
-                    copySlots(instance, leader, names, progress, fence);
+                    replication.copySlots(
+                            leader,
+                            names,
+                            work -> restartAround(instance, leader, work, progress, fence));
             case PostgresTask.Reinitialize(Upstream source, boolean baseBackupOnly) ->
                     archive.excluding(
                             () -> reinitialize(instance, source, baseBackupOnly, progress));
@@ -392,34 +387,10 @@ final class Tasks {
         return control != null && control.systemId().equals(memory.creation.cluster());
     }
 
-    private TaskResult copySlots(
+    private TaskResult restartAround(
             PostgresInstance instance,
             Upstream leader,
-            java.util.Set<String> names,
-            TaskProgress progress,
-            long fence)
-            throws InterruptedException {
-        LogicalSlotCopy copy;
-        try {
-            copy = LogicalSlotCopy.fetch(instance, leader, names);
-        } catch (IOException e) {
-            return new TaskResult.Failed(Errors.text(e), true);
-        }
-        try (SlotWal wal = copy.wal()) {
-            copy.awaitWal(Deadline.after(time, CATCH_UP));
-            wal.download();
-            return restartWithSlots(instance, leader, copy, wal, progress, fence);
-        } catch (IOException | SQLException e) {
-            return new TaskResult.Failed(
-                    "could not copy the WAL required by the slots: " + Errors.text(e), true);
-        }
-    }
-
-    private TaskResult restartWithSlots(
-            PostgresInstance instance,
-            Upstream leader,
-            LogicalSlotCopy copy,
-            SlotWal wal,
+            Replication.WhileStopped work,
             TaskProgress progress,
             long fence)
             throws InterruptedException {
@@ -437,14 +408,10 @@ final class Tasks {
         if (!stopped.succeeded()) {
             return stopped;
         }
-        slotProof.copied(copy.names());
-        String problem = copy.install(wal);
+        work.run();
         ServerStart.Mode mode =
                 new ServerStart.Mode.Standby(
                         upstream != null ? upstream : leader, memory.role.isLeading());
-        TaskResult started = start(instance, mode, instance.settings.startTimeout, progress, fence);
-        return started.succeeded() && problem != null
-                ? new TaskResult.Failed(problem, true)
-                : started;
+        return start(instance, mode, instance.settings.startTimeout, progress, fence);
     }
 }

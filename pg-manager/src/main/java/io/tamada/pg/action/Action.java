@@ -20,6 +20,22 @@ public enum Action {
             "a rewind has left segments that go on past the fork point"),
 
     // Replication.
+    DROP_SLOT(
+            InPause.WITHHELD,
+            "drop a replication slot",
+            "it is not required, is invalidated or outdated, or belongs to an absent member while disk space or slots run out"),
+    DROP_STUCK_SLOT(
+            InPause.ALLOWED,
+            "drop a replication slot that cannot be advanced",
+            "no consumer uses it on this server, and a new slot or copy replaces it"),
+    END_SLOT_SENDER(
+            InPause.WITHHELD,
+            "end a WAL sender",
+            "it holds the slot of an absent member, whose WAL is about to fill the disk"),
+    CANCEL_COMMIT_WAITS(
+            InPause.ALLOWED,
+            "cancel the synchronous waits of sessions",
+            "no synchronous standby is required any more, but a checkpoint delays that change"),
 
     // Stops and promotions.
 

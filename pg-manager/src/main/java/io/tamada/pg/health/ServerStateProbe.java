@@ -20,7 +20,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.replication.SlotProof;
+import io.tamada.pg.replication.Replication;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.Postmaster;
@@ -54,7 +54,7 @@ public final class ServerStateProbe {
     private final SqlProbe probe = new SqlProbe();
     private final Changes changes;
     private final MissingWalDetector walDetector;
-    private final SlotProof slotProof;
+    private final Replication replication;
     private @Nullable KnownTimeline standbyTimeline;
     private @Nullable TimelineHistory history;
     private @Nullable KnownTimeline historyOf;
@@ -74,13 +74,13 @@ public final class ServerStateProbe {
             ServerRuntimeState memory,
             Changes changes,
             MissingWalDetector walDetector,
-            SlotProof slotProof) {
+            Replication replication) {
         this.time = time;
         this.memory = memory;
 
         this.changes = changes;
         this.walDetector = walDetector;
-        this.slotProof = slotProof;
+        this.replication = replication;
     }
 
     public LocalPostgres look(PostgresInstance instance, Deadline by) throws InterruptedException {
@@ -440,10 +440,7 @@ public final class ServerStateProbe {
                 facts.rewindable(),
                 memory.files.pendingRestart(),
                 facts.senders(),
-                facts.standby()
-                        ? slotProof.judged(
-                                facts.slots(), memory.ordered.cluster().permanentSlots().keySet())
-                        : facts.slots());
+                facts.standby() ? replication.marked(facts.slots()) : facts.slots());
     }
 
     /// Takes the timeline from the WAL receiver. Without one, queries it once with a replication

@@ -1,10 +1,11 @@
 package io.tamada.pg.replication;
 
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.time.Deadline;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.replication.SlotStep.AdvanceCopy;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,8 +20,6 @@ import java.util.stream.Collectors;
 /// Advances a standby's copies of logical slots beside the HA loop, with one login per database.
 /// Each step decodes WAL, so it can take any time.
 final class CopyAdvancer {
-    private static final System.Logger LOG = System.getLogger(CopyAdvancer.class.getName());
-    private static final String WAL_IS_GONE = "58P01";
 
     /// Enough for a few slots, so that the next probe sees them advanced.
     private static final Duration BRIEF_WAIT = Duration.ofMillis(100);
@@ -29,68 +28,63 @@ final class CopyAdvancer {
     /// goes on decoding. So it is only for a server that will never respond.
     private static final Duration TIMEOUT = Duration.ofHours(6);
 
+    private final Logins logins;
+    private final Actions actions;
     private final Job job;
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
-    record Copy(String name, String database, Lsn position) {}
-
-    CopyAdvancer(Background background) {
+    CopyAdvancer(Background background, Logins logins, Actions actions) {
+        this.logins = logins;
+        this.actions = actions;
         job = background.job("advance-logical-slots");
     }
 
     /// Replaces the work that has not begun.
     ///
     /// @return why some of these copies could not be advanced last time
-    List<String> advance(PostgresInstance instance, List<Copy> copies, Deadline by)
-            throws InterruptedException {
-        Set<String> names = copies.stream().map(Copy::name).collect(Collectors.toSet());
+    List<String> advance(List<AdvanceCopy> copies, Deadline by) throws InterruptedException {
+        Set<String> names = copies.stream().map(AdvanceCopy::slot).collect(Collectors.toSet());
         failures.keySet().retainAll(names);
         if (!copies.isEmpty()) {
             job.request(() ->
                     copies.stream()
-                            .collect(Collectors.groupingBy(Copy::database))
-                            .forEach((database, some) -> advanceIn(instance, database, some)));
+                            .collect(Collectors.groupingBy(AdvanceCopy::database))
+                            .forEach((database, some) -> advanceIn(database, some)));
             boolean _ = job.awaitIdle(by.within(BRIEF_WAIT));
         }
-        return new TreeMap<>(failures)
-                .entrySet().stream()
-                        .map(failure ->
-                                "could not advance " + failure.getKey() + ": " + failure.getValue())
-                        .toList();
+        return List.copyOf(new TreeMap<>(failures).values());
     }
 
-    private void advanceIn(PostgresInstance instance, String database, List<Copy> copies) {
-        try (Connection there =
-                Sql.open(instance.logins.local().into(database).withTimeout(TIMEOUT))) {
-            for (Copy copy : copies) {
+    private void advanceIn(String database, List<AdvanceCopy> copies) {
+        try (Connection there = Sql.open(logins.local().into(database).withTimeout(TIMEOUT))) {
+            for (AdvanceCopy copy : copies) {
                 advanceOne(there, copy);
             }
         } catch (SQLException e) {
-            copies.forEach(copy -> failures.put(copy.name(), Sql.problem(e)));
+            copies.forEach(copy ->
+                    failures.put(
+                            copy.slot(),
+                            "could not advance " + copy.slot() + ": " + Sql.problem(e)));
         }
     }
 
     /// After a promotion the slot belongs to its consumer.
-    private void advanceOne(Connection there, Copy copy) throws SQLException {
-        String name = Sql.literal(copy.name());
+    private void advanceOne(Connection there, AdvanceCopy copy) throws SQLException {
+        String name = Sql.literal(copy.slot());
         String position = Sql.literal(copy.position().toString());
         try {
             Sql.execute(
                     there,
                     "SELECT pg_replication_slot_advance(slot_name, %2$s) FROM pg_replication_slots WHERE slot_name = %1$s AND confirmed_flush_lsn < %2$s AND pg_is_in_recovery()"
                             .formatted(name, position));
-            failures.remove(copy.name());
+            failures.remove(copy.slot());
         } catch (SQLException e) {
-            if (WAL_IS_GONE.equals(e.getSQLState())) {
-                Sql.execute(
-                        there,
-                        "SELECT pg_drop_replication_slot(" + name + ") WHERE pg_is_in_recovery()");
-                LOG.log(
-                        System.Logger.Level.INFO,
-                        "Dropped replication slot {0}: its required WAL is missing on this server; the slot will be copied again",
-                        copy.name());
-            } else {
-                failures.put(copy.name(), Sql.problem(e));
+            SlotStep next =
+                    SlotChanges.afterFailedAdvance(copy.slot(), e.getSQLState(), Sql.problem(e));
+            if (next instanceof SlotStep.Drop drop) {
+                ReplicationSlots.dropCopy(actions, query -> Sql.one(there, query), drop);
+            } else if (next instanceof SlotStep.Report(String slot, String problem)) {
+                failures.put(slot, problem);
             }
         }
     }

@@ -1,10 +1,13 @@
 package io.tamada.pg.replication;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.internal.SlotNames;
+import io.tamada.ha.port.SlotRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,16 +16,16 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
-/// Finds the slots of a primary that nobody reads, before they reach the size at which
-/// the periodic checks report any slot. A declared slot may have a consumer that runs now and
-/// then, so it is reported only if it is about to fill the disk.
-public final class IdleSlots {
+/// Finds the slots of a primary that nobody reads, before they reach the size at which the periodic
+/// checks report any slot. A declared slot may have a consumer that runs now and then, so it is
+/// reported only if it is about to fill the disk.
+final class IdleSlots {
     private static final Duration IDLE = Duration.ofSeconds(15);
     private static final long RETAINED_MIN = 128L << 20;
     private static final Duration FULL_WITHIN = Duration.ofMinutes(10);
 
     /// Who has asked for a slot.
-    public enum Owner {
+    enum Owner {
         /// The agent, which lets a member's slot give way before the disk is full, and says so
         /// then.
         AGENT,
@@ -37,10 +40,26 @@ public final class IdleSlots {
     private Map<String, Idle> idle = Map.of();
     private volatile List<Problem> problems = List.of();
 
+    /// Without `use_slots` every slot is the operator's. A managed slot that no member or setting
+    /// needs is dropped, except in a pause.
+    static Owner owner(String name, SlotFacts slot, ClusterSettings cluster, SlotRecord record) {
+        if (!cluster.useSlots()
+                || SlotNames.isTransient(name)
+                || cluster.permanentSlots().containsKey(name)
+                || cluster.ignoreSlots().stream()
+                        .anyMatch(ignored -> ignored.matches(name, slot))) {
+            return Owner.USER;
+        }
+        if (slot.logical() || !record.managed().contains(name)) {
+            return Owner.UNKNOWN;
+        }
+        return cluster.paused() ? Owner.USER : Owner.AGENT;
+    }
+
     /// Called by one thread at a time.
     ///
     /// @param freeBytes the free space for WAL; asked only if a slot is suspect
-    public void update(
+    void update(
             LocalPostgres seen,
             BiFunction<String, SlotFacts, Owner> owners,
             LongSupplier freeBytes,
@@ -93,7 +112,7 @@ public final class IdleSlots {
                 "start its consumer; only if that is gone for good, drop the slot with pg_drop_replication_slot()");
     }
 
-    public List<Problem> problems() {
+    List<Problem> problems() {
         return problems;
     }
 }

@@ -3,11 +3,17 @@ package io.tamada.pg.replication;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.os.Wait;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -22,34 +28,54 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A copy of logical replication slots from the leader. It is installed while this standby is
+/// Copies logical replication slots from the leader, and installs them while this standby is
 /// stopped.
-public final class LogicalSlotCopy {
+final class LogicalSlotCopy {
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9_]{1,63}");
     private static final Duration POLL = Duration.ofMillis(20);
 
-    private final PostgresInstance instance;
-    private final ServerAddress leader;
-    private final Map<String, Slot> slots = new TreeMap<>();
+    /// How long a standby may take to reach the consumer of a slot that it copies.
+    private static final Duration CATCH_UP = Duration.ofSeconds(30);
+
+    private final TimeSource time;
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final ControlFile control;
+    private final KeptSession sql;
+    private final Logins logins;
 
     private record Slot(SlotState state, SlotSnapshots snapshots) {}
 
-    private LogicalSlotCopy(PostgresInstance instance, ServerAddress leader) {
-        this.instance = instance;
-        this.leader = leader;
+    /// The slots that can be copied, and the WAL that they need.
+    private record Fetched(Map<String, Slot> slots, SlotWal wal) {}
+
+    LogicalSlotCopy(
+            TimeSource time,
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            ControlFile control,
+            KeptSession sql,
+            Logins logins) {
+        this.time = time;
+        this.settings = settings;
+        this.data = data;
+        this.control = control;
+        this.sql = sql;
+        this.logins = logins;
     }
 
     /// Returns why these slots cannot be copied now; null if no reason is known.
-    public static @Nullable String obstacle(
-            PostgresInstance instance, Upstream leader, Set<String> names)
-            throws InterruptedException {
+    @Nullable String obstacle(Upstream leader, Set<String> names) throws InterruptedException {
         try {
-            fetch(instance, leader, names).wal().checkSpace();
+            fetch(leader, names).wal().checkSpace();
             return null;
         } catch (IOException e) {
             return Errors.text(e);
@@ -58,20 +84,54 @@ public final class LogicalSlotCopy {
         }
     }
 
-    /// Reads those of the slots that can be copied.
+    /// Copies those of the slots that can be copied.
     ///
-    /// @throws IOException if there is none
-    public static LogicalSlotCopy fetch(
-            PostgresInstance instance, Upstream leader, Set<String> names) throws IOException {
-        ServerAddress address = RecoverySettings.address(leader, instance.settings);
+    /// @param replacing is told their names before they are installed
+    TaskResult copy(
+            Upstream leader,
+            Set<String> names,
+            Replication.Restart restart,
+            Consumer<Set<String>> replacing)
+            throws InterruptedException {
+        Fetched fetched;
+        try {
+            fetched = fetch(leader, names);
+        } catch (IOException e) {
+            return new TaskResult.Failed(Errors.text(e), true);
+        }
+        try (SlotWal wal = fetched.wal()) {
+            awaitWal(fetched.slots());
+            wal.download();
+            AtomicReference<TaskResult> installed = new AtomicReference<>();
+            TaskResult restarted =
+                    restart.around(() -> {
+                        replacing.accept(fetched.slots().keySet());
+                        installed.set(install(fetched));
+                    });
+            return restarted.succeeded() && installed.get() instanceof TaskResult.Failed failed
+                    ? failed
+                    : restarted;
+        } catch (IOException | SQLException e) {
+            return new TaskResult.Failed(
+                    "could not copy the WAL required by the slots: " + Errors.text(e), true);
+        }
+    }
+
+    /// @throws IOException if no slot can be copied
+    private Fetched fetch(Upstream leader, Set<String> names) throws IOException {
+        ServerAddress address = RecoverySettings.address(leader, settings.get());
         if (address == null || literals(names).isEmpty()) {
             throw new IOException("there is no leader to copy slots from");
         }
-        LogicalSlotCopy copy = new LogicalSlotCopy(instance, address);
-        try (RemoteSession connection = instance.logins.open(instance.logins.asRewind(address))) {
-            copy.read(connection, names);
-            copy.checkRoom();
-            return copy;
+        try (RemoteSession connection = logins.open(logins.asRewind(address))) {
+            Map<String, Slot> slots = read(connection, names);
+            checkRoom(slots.keySet());
+            Lsn oldest =
+                    slots.values().stream()
+                            .map(slot -> slot.state().restart())
+                            .min(Comparator.naturalOrder())
+                            .orElseThrow();
+            return new Fetched(slots, new SlotWal(data, control, logins, address, oldest));
         } catch (SQLException e) {
             throw new IOException(
                     "could not read the slots from " + address.urlForm() + ": " + Sql.problem(e),
@@ -79,12 +139,11 @@ public final class LogicalSlotCopy {
         }
     }
 
-    private void read(RemoteSession connection, Set<String> names)
+    private Map<String, Slot> read(RemoteSession connection, Set<String> names)
             throws IOException, SQLException {
-        boolean synchronizes = instance.data.version().atLeast(170_000);
-        boolean carried =
-                synchronizes && "on".equals(instance.sql.one("SHOW sync_replication_slots"));
-        String sql =
+        boolean synchronizes = data.version().atLeast(170_000);
+        boolean carried = synchronizes && "on".equals(sql.one("SHOW sync_replication_slots"));
+        String query =
                 """
                 SELECT slot_name, pg_read_binary_file('pg_replslot/' || slot_name || '/state'), plugin, %s
                 FROM pg_replication_slots WHERE NOT pg_is_in_recovery() AND NOT temporary
@@ -93,8 +152,9 @@ public final class LogicalSlotCopy {
                         .formatted(
                                 synchronizes ? "failover, synced" : "false, false",
                                 literals(names));
+        Map<String, Slot> slots = new TreeMap<>();
         String why = "the leader has no usable slot of that name";
-        for (RemoteSession.Row row : connection.rows(sql)) {
+        for (RemoteSession.Row row : connection.rows(query)) {
             if (carried && row.text(3).equals("t")) {
                 why =
                         "sync_replication_slots leaves it to PostgreSQL, which has not synchronized it; see the PostgreSQL log";
@@ -113,14 +173,15 @@ public final class LogicalSlotCopy {
         if (slots.isEmpty()) {
             throw new IOException(why);
         }
+        return slots;
     }
 
     /// With more slots than the limit, the server would not start again.
-    private void checkRoom() throws IOException, SQLException {
+    private void checkRoom(Set<String> names) throws IOException, SQLException {
         String room =
                 "SELECT current_setting('max_replication_slots')::int - count(*) >= %s FROM pg_replication_slots WHERE slot_name NOT IN (%s)"
-                        .formatted(slots.size(), literals(names()));
-        if (!"t".equals(instance.sql.one(room))) {
+                        .formatted(names.size(), literals(names));
+        if (!"t".equals(sql.one(room))) {
             throw new IOException("all slots that max_replication_slots allows are in use");
         }
     }
@@ -132,49 +193,33 @@ public final class LogicalSlotCopy {
                 .collect(Collectors.joining(", "));
     }
 
-    public Set<String> names() {
-        return Set.copyOf(slots.keySet());
-    }
-
-    /// Returns the WAL that the slots need.
-    public SlotWal wal() {
-        Lsn oldest =
-                slots.values().stream()
-                        .map(slot -> slot.state().restart())
-                        .min(Comparator.naturalOrder())
-                        .orElseThrow();
-        return new SlotWal(instance, leader, oldest);
-    }
-
     /// Waits until this standby has the WAL that the consumers have confirmed. After its promotion,
     /// a slot that is ahead of its WAL would skip the new changes up to there.
-    public void awaitWal(Deadline by) throws IOException, SQLException, InterruptedException {
+    private void awaitWal(Map<String, Slot> slots)
+            throws IOException, SQLException, InterruptedException {
+        Deadline by = Deadline.after(time, CATCH_UP);
         for (Map.Entry<String, Slot> slot : slots.entrySet()) {
-            while (!SlotProof.hasReceived(instance, slot.getValue().snapshots().confirmed())) {
-                if (by.hasPassed()) {
-                    throw new IOException(
-                            "this standby is behind the consumer of " + slot.getKey());
-                }
-                Thread.sleep(POLL);
+            Lsn confirmed = slot.getValue().snapshots().confirmed();
+            if (!Wait.until(by, POLL, () -> SlotWal.hasReceived(sql, confirmed))) {
+                throw new IOException("this standby is behind the consumer of " + slot.getKey());
             }
         }
     }
 
-    /// Returns null if all slots were installed, otherwise the reason.
-    public @Nullable String install(SlotWal wal) throws InterruptedException {
-        Path directory = instance.data.file("pg_replslot");
+    private TaskResult install(Fetched fetched) throws InterruptedException {
+        Path directory = data.file("pg_replslot");
         try {
             // The shutdown has performed a restartpoint, which removes old WAL.
-            wal.download();
-            wal.install();
-            for (Map.Entry<String, Slot> slot : slots.entrySet()) {
-                slot.getValue().snapshots().install(instance.data);
+            fetched.wal().download();
+            fetched.wal().install();
+            for (Map.Entry<String, Slot> slot : fetched.slots().entrySet()) {
+                slot.getValue().snapshots().install(data);
                 install(directory, slot.getKey(), slot.getValue().state().bytes());
             }
             DurableFiles.sync(directory);
-            return null;
+            return TaskResult.success();
         } catch (IOException | SQLException e) {
-            return "could not install the slots: " + e;
+            return new TaskResult.Failed("could not install the slots: " + e, true);
         }
     }
 

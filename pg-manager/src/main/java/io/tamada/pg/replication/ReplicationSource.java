@@ -19,14 +19,14 @@ import java.io.IOException;
 import java.sql.SQLException;
 
 /// Points a running standby at its source.
-public final class ReplicationSource {
+final class ReplicationSource {
 
     private final Configuration configuration;
     private final ConfigWriter writer;
     private final ServerRuntimeState memory;
     private final RoleCallbacks callbacks;
 
-    public ReplicationSource(
+    ReplicationSource(
             Configuration configuration, ServerRuntimeState memory, RoleCallbacks callbacks) {
         this.configuration = configuration;
         writer = configuration.writer;
@@ -34,8 +34,7 @@ public final class ReplicationSource {
         this.callbacks = callbacks;
     }
 
-    public OrderResult follow(
-            PostgresInstance instance, Upstream upstream, boolean leading, Deadline by)
+    OrderResult follow(PostgresInstance instance, Upstream upstream, boolean leading, Deadline by)
             throws InterruptedException {
         PgVersion version = instance.programs.version();
         if (!instance.data.hasStandbySignal()) {

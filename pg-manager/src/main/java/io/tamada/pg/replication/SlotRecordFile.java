@@ -23,13 +23,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A record that cannot be written still applies, because dropping a slot may be what frees the
 /// disk.
-public final class SlotRecordFile {
+final class SlotRecordFile {
 
     private static final System.Logger LOG = System.getLogger(SlotRecordFile.class.getName());
 
     private static final String MANAGED = "managed ";
     private static final String OF_PRIMARY = "primary ";
     private static final String EXISTED = "existed ";
+
+    private final DataDirectory data;
 
     private volatile SlotRecord record = SlotRecord.EMPTY;
     private volatile Set<String> probed = Set.of();
@@ -44,25 +46,29 @@ public final class SlotRecordFile {
     /// The start of the server for which the file was read. A clone or a rewind replaces the file.
     private @Nullable Instant readFor;
 
-    public SlotRecord current() {
+    SlotRecordFile(DataDirectory data) {
+        this.data = data;
+    }
+
+    SlotRecord current() {
         return record;
     }
 
     /// Returns the slots of the last probe, which are all that a plan has decided about.
-    public Set<String> probed() {
+    Set<String> probed() {
         return probed;
     }
 
     /// Nothing is forgotten before the first call, because the configuration is not known.
-    public void configured(ClusterSettings cluster) {
+    void configured(ClusterSettings cluster) {
         settings = cluster;
     }
 
     /// Called after each probe.
     ///
-    /// @param restored the permanent slots of a cluster that is being restored. Its backup may be
-    ///   older than a slot, or than this file
-    public synchronized void update(DataDirectory data, LocalPostgres seen, Set<String> restored) {
+    /// @param ofNewCluster the permanent slots of a cluster that is being bootstrapped. They count
+    ///   as having existed if that restores a member's backup, which may be older than a slot
+    synchronized void update(LocalPostgres seen, Set<String> ofNewCluster) {
         LocalPostgres.Server server = seen.running();
         if (server == null) {
             stoppedAsPrimary |= seen instanceof LocalPostgres.Stopped && !data.hasRecoverySignal();
@@ -72,22 +78,25 @@ public final class SlotRecordFile {
         probed = Set.copyOf(server.slots().keySet());
         if (!server.postmasterStart().equals(readFor)) {
             try {
-                stored = read(data);
+                stored = read();
                 record = stored;
                 readFor = server.postmasterStart();
             } catch (IOException e) {
-                failed(data, e);
+                failed(e);
             }
         }
+        boolean restored =
+                !ofNewCluster.isEmpty()
+                        && Files.exists(SideFile.RESTORED_DYNAMIC_COPY.of(data.root()));
         record =
                 new SlotRecord(
                         record.managed(),
                         stoppedAsPrimary ? union(record.ofPrimary(), probed) : record.ofPrimary(),
-                        union(record.existed(), restored));
+                        restored ? union(record.existed(), ofNewCluster) : record.existed());
         stoppedAsPrimary = false;
         ClusterSettings cluster = settings;
         if (cluster != null) {
-            store(data, record.seen(seen, cluster));
+            store(record.seen(seen, cluster));
         }
     }
 
@@ -97,11 +106,11 @@ public final class SlotRecordFile {
 
     /// Called before the plan is carried out. The next probe writes the file, without the slots
     /// that could not be created.
-    public synchronized void planned(SlotPlan plan) {
+    synchronized void planned(SlotPlan plan) {
         record = record.planned(plan);
     }
 
-    private static SlotRecord read(DataDirectory data) throws IOException {
+    private SlotRecord read() throws IOException {
         try {
             List<String> lines =
                     Files.readAllLines(
@@ -120,7 +129,7 @@ public final class SlotRecordFile {
                 .collect(Collectors.toSet());
     }
 
-    private void store(DataDirectory data, SlotRecord next) {
+    private void store(SlotRecord next) {
         record = next;
         if (readFor == null || next.equals(stored)) {
             return;
@@ -135,7 +144,7 @@ public final class SlotRecordFile {
             stored = next;
             failing = false;
         } catch (IOException e) {
-            failed(data, e);
+            failed(e);
         }
     }
 
@@ -146,7 +155,7 @@ public final class SlotRecordFile {
                 .collect(Collectors.joining());
     }
 
-    private void failed(DataDirectory data, IOException e) {
+    private void failed(IOException e) {
         if (!failing) {
             LOG.log(
                     System.Logger.Level.WARNING,

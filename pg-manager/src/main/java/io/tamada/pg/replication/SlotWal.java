@@ -5,10 +5,11 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.source.RemoteWal;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
@@ -26,33 +27,52 @@ import java.util.TreeMap;
 ///
 /// The files get their final names only while the server is stopped. A running server would remove
 /// them, because no slot retains them yet.
-public final class SlotWal implements AutoCloseable {
+final class SlotWal implements AutoCloseable {
 
     private static final String SUFFIX = SideFile.SLOT_WAL.fileName("");
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
-    private final PostgresInstance instance;
+    private final DataDirectory data;
+    private final ControlFile controlFile;
+    private final Logins logins;
     private final ServerAddress source;
     private final Lsn from;
     private final Path directory;
 
-    SlotWal(PostgresInstance instance, ServerAddress source, Lsn from) {
-        this.instance = instance;
+    SlotWal(
+            DataDirectory data,
+            ControlFile controlFile,
+            Logins logins,
+            ServerAddress source,
+            Lsn from) {
+        this.data = data;
+        this.controlFile = controlFile;
+        this.logins = logins;
         this.source = source;
         this.from = from;
-        directory = instance.data.walDirectory();
+        directory = data.walDirectory();
+    }
+
+    /// Whether this standby has the WAL up to a position.
+    static boolean hasReceived(KeptSession sql, Lsn position) throws SQLException {
+        return "t"
+                .equals(
+                        sql.one(
+                                "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) >= '"
+                                        + position
+                                        + "'"));
     }
 
     /// Downloads the missing segments. A second call adds those that the server has removed since.
-    public void download() throws IOException, SQLException, InterruptedException {
+    void download() throws IOException, SQLException, InterruptedException {
         try (RemoteSession connection =
-                instance.logins.open(instance.logins.asRewind(source).withTimeout(READ_TIMEOUT))) {
+                logins.open(logins.asRewind(source).withTimeout(READ_TIMEOUT))) {
             for (Map.Entry<String, WalSegment> file : fitting(missing(connection)).entrySet()) {
                 RemoteWal.download(
                         connection,
                         file.getKey(),
                         file.getValue().size(),
-                        instance.data,
+                        data,
                         staged(file.getKey()));
             }
         }
@@ -60,7 +80,7 @@ public final class SlotWal implements AutoCloseable {
 
     /// Fails if the missing segments would not fit.
     void checkSpace() throws IOException, SQLException, InterruptedException {
-        try (RemoteSession connection = instance.logins.open(instance.logins.asRewind(source))) {
+        try (RemoteSession connection = logins.open(logins.asRewind(source))) {
             var _ = fitting(missing(connection));
         }
     }
@@ -78,7 +98,7 @@ public final class SlotWal implements AutoCloseable {
     /// The standby has, or will receive, all WAL from its last restartpoint on.
     private Map<String, WalSegment> missing(RemoteSession connection)
             throws IOException, SQLException, InterruptedException {
-        ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
+        ControlFile.Read control = controlFile.readAll(Binaries.QUICK);
         if (control == null) {
             throw new IOException("could not read the control file");
         }

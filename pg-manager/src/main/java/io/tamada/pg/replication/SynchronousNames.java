@@ -1,6 +1,5 @@
 package io.tamada.pg.replication;
 
-import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.port.OrderResult;
@@ -12,8 +11,6 @@ import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.SyncSetting;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.instance.PostgresInstance;
-import io.tamada.pg.os.Background;
-import io.tamada.pg.os.Job;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Parameters;
@@ -23,7 +20,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /// Puts the `synchronous_standby_names` that the policy orders in force on the running server.
-public final class SynchronousNames {
+final class SynchronousNames {
 
     private static final Duration UNSEEN_RELOAD = Duration.ofMillis(200);
     private static final OrderResult AFTER_CHECKPOINT =
@@ -34,37 +31,22 @@ public final class SynchronousNames {
     private final ConfigWriter writer;
     private final ServerRuntimeState memory;
     private final RoleCallbacks callbacks;
-    private final Job waitingCommits;
+    private final WaitingCommits commits;
 
-    /// Whether the last probe found a primary without synchronous standbys.
-    private boolean hadNone;
-
-    public SynchronousNames(
-            Background background,
+    SynchronousNames(
+            TimeSource time,
             Configuration configuration,
             ServerRuntimeState memory,
-            RoleCallbacks callbacks) {
-        time = background.time();
-        waitingCommits = background.job("waiting-commits");
+            RoleCallbacks callbacks,
+            WaitingCommits commits) {
+        this.time = time;
+        this.commits = commits;
         writer = configuration.writer;
         this.memory = memory;
         this.callbacks = callbacks;
     }
 
-    /// Called after each probe. Returns immediately.
-    public void update(PostgresInstance instance, LocalPostgres seen) {
-        if (seen.running() == null) {
-            return;
-        }
-        boolean none =
-                seen instanceof LocalPostgres.Primary && instance.checkpointer.sessionHasNone();
-        if (none && !hadNone && instance.data.version().atLeast(100_000)) {
-            waitingCommits.request(() -> WaitingCommits.releaseWithoutCheckpointer(instance));
-        }
-        hadNone = none;
-    }
-
-    public OrderResult set(PostgresInstance instance, String ordered, Deadline by)
+    OrderResult set(PostgresInstance instance, String ordered, Deadline by)
             throws InterruptedException {
         // Lock before storing the names, or another writer of the files would apply them.
         writer.lock.lockInterruptibly();
@@ -120,7 +102,7 @@ public final class SynchronousNames {
             writer.reload(instance, by);
             callbacks.reloaded(role);
             if (!standby && !names.isEmpty()) {
-                WaitingCommits.release(instance.sql, waitingCommits);
+                commits.standbysChanged();
             }
             if (!names.equals(synchronousNames(instance))) {
                 return new OrderResult.Failed(

@@ -1,76 +1,155 @@
 package io.tamada.pg.replication;
 
-import io.tamada.pg.config.Configuration;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.pg.action.Action;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.action.Effect;
+import io.tamada.pg.action.Effects;
+import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.sql.KeptSession;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
-/// Releases the commits that a changed `synchronous_standby_names` no longer holds back.
-///
-/// PostgreSQL rechecks them when a standby reports, not when the names change. A standby that has
-/// caught up reports only every ten seconds, or when it gets a WAL record. The report has no effect
-/// until the WAL senders of both the old and the new standby have read the names, so one record may
-/// not be enough.
+/// Carries out [CommitRelease] in the background, after each change of `synchronous_standby_names`
+/// on a primary.
 final class WaitingCommits {
 
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-    private static final int REPEATS = 8;
+    private static final Duration RETRY = Duration.ofSeconds(2);
+    private static final int FAILURES_MAX = 10;
 
     private static final String WRITE_WAL = "SELECT pg_logical_emit_message(false, 'tamada', '')";
-    private static final String IF_COMMITS_WAIT =
-            " WHERE EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep')";
+    private static final String WAITING =
+            "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+    private static final String UNNAMED = "current_setting('synchronous_standby_names') = ''";
+    private static final String LOOK =
+            "SELECT concat(NOT pg_is_in_recovery(), NOT " + UNNAMED + ", EXISTS (" + WAITING + "))";
 
-    private static final Duration CANCEL_PAUSE = Duration.ofMillis(20);
-    private static final Duration RETRY = Duration.ofSeconds(2);
+    private final KeptSession sql;
+    private final Checkpointer checkpointer;
+    private final Actions actions;
+    private final Job job;
 
-    /// Returns no row unless the names are empty.
-    private static final String CANCEL_WAITS =
-            """
-            SELECT (SELECT count(pg_cancel_backend(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep')
-            WHERE current_setting('synchronous_standby_names') = '' AND NOT pg_is_in_recovery()\
-            """;
+    /// Whether the last probe found a primary without synchronous standbys.
+    private volatile boolean hadNone;
 
-    private WaitingCommits() {}
+    /// Ends the pauses of the release in progress, so that a later one does not wait for it.
+    private CountDownLatch replaced = new CountDownLatch(1);
 
-    /// Writes a record now, and more in the background, at doubling intervals, while commits wait.
-    static void release(KeptSession session, Job job) {
+    WaitingCommits(
+            Background background, KeptSession sql, Checkpointer checkpointer, Actions actions) {
+        this.sql = sql;
+        this.checkpointer = checkpointer;
+        this.actions = actions;
+        job = background.job("waiting-commits");
+    }
+
+    /// Notices names that have become empty, whoever has changed them. Returns immediately.
+    void maintain(LocalPostgres seen) {
+        LocalPostgres.Server server = seen.running();
+        if (server == null) {
+            return;
+        }
+        boolean none = seen instanceof LocalPostgres.Primary && checkpointer.sessionHasNone();
+        // Before PostgreSQL 10 nothing shows which sessions wait.
+        if (none && !hadNone && server.version() >= 100_000) {
+            start();
+        }
+        hadNone = none;
+    }
+
+    /// Called when the primary has got other standbys. The first record is written at once.
+    void standbysChanged() {
         try {
-            session.execute(WRITE_WAL);
-            job.request(() -> repeat(session));
-        } catch (SQLException e) {
-            // The standby's next periodic report releases them.
+            sql.execute(WRITE_WAL);
+            start();
+        } catch (SQLException _) {
+            // The standby's next periodic report releases the commits.
         }
     }
 
-    private static void repeat(KeptSession session) {
-        try {
-            for (int i = 0; i < REPEATS; i++) {
-                Thread.sleep(FIRST_PAUSE.multipliedBy(1L << i));
-                if (session.one(WRITE_WAL + IF_COMMITS_WAIT) == null) {
-                    return;
+    private synchronized void start() {
+        replaced.countDown();
+        replaced = new CountDownLatch(1);
+        job.request(new Release(replaced)::run);
+    }
+
+    private final class Release {
+        private final CountDownLatch ended;
+        private int writes;
+        private int failures;
+
+        Release(CountDownLatch ended) {
+            this.ended = ended;
+        }
+
+        void run() {
+            Duration pause = CommitRelease.FIRST_PAUSE;
+            while (goesOnAfter(pause)) {
+                try {
+                    CommitRelease step = next();
+                    switch (step) {
+                        case DONE -> {
+                            return;
+                        }
+                        case WRITE_WAL -> {
+                            writes++;
+                            sql.execute(WRITE_WAL);
+                        }
+                        case CANCEL_WAITS ->
+                                actions.perform(
+                                        Action.CANCEL_COMMIT_WAITS,
+                                        "synchronous_standby_names is empty, but the checkpointer has not read it yet",
+                                        this::cancelWhileNeeded);
+                    }
+                    pause = step.pause(writes);
+                } catch (SQLException _) {
+                    if (++failures == FAILURES_MAX) {
+                        // The next probe that finds the names empty begins again.
+                        hadNone = false;
+                        return;
+                    }
+                    pause = RETRY;
                 }
             }
-        } catch (SQLException | InterruptedException e) {
-            // The server or the agent has stopped, or the next periodic report releases them.
         }
-    }
 
-    /// Releases the commits that wait although the names are empty, until the checkpointer has read
-    /// that. Only it would release them, and not before an immediate checkpoint has ended.
-    ///
-    /// A wait that is cancelled ends with a warning, and the commit succeeds.
-    static void releaseWithoutCheckpointer(PostgresInstance instance) throws InterruptedException {
-        Thread.sleep(FIRST_PAUSE);
-        while (Configuration.isReady(instance)) {
+        private CommitRelease next() throws SQLException {
+            String seen = String.valueOf(sql.one(LOOK));
+            boolean named = seen.charAt(1) == 't';
+            return CommitRelease.next(
+                    new CommitRelease.Facts(
+                            seen.charAt(0) == 't',
+                            named,
+                            !named && checkpointer.hasRead(),
+                            seen.charAt(2) == 't'),
+                    writes);
+        }
+
+        /// One effect for the whole checkpoint, so that the journal gets one entry. The statement
+        /// checks the names again, because they may have changed since the look.
+        private List<String> cancelWhileNeeded() throws SQLException {
+            Effect<SQLException> cancel = Effects.cancel(sql::one, WAITING + " AND " + UNNAMED);
+            Set<String> sessions = new LinkedHashSet<>();
+            do {
+                sessions.addAll(cancel.run());
+            } while (goesOnAfter(CommitRelease.CANCEL_WAITS.pause(writes))
+                    && next() == CommitRelease.CANCEL_WAITS);
+            return List.copyOf(sessions);
+        }
+
+        private boolean goesOnAfter(Duration pause) {
             try {
-                if (instance.checkpointer.hasRead() || instance.sql.one(CANCEL_WAITS) == null) {
-                    return;
-                }
-                Thread.sleep(CANCEL_PAUSE);
-            } catch (SQLException _) {
-                Thread.sleep(RETRY);
+                return !ended.await(pause.toNanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                return false;
             }
         }
     }

@@ -1,0 +1,219 @@
+package io.tamada.pg.replication;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.os.Job;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.RemoteSession;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import java.io.IOException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Verifies that a standby's copies of logical slots would work after its promotion.
+///
+/// A copy needs its catalog rows, as [CopyProof] decides; its [SlotSnapshots], which one made by
+/// Patroni or an earlier release may lack; and the same options as the leader's slot.
+final class CopyCheck {
+
+    private static final Duration OPTIONS_INTERVAL = Duration.ofSeconds(30);
+
+    private static final String RETAINED =
+            "SELECT slot_name::text, slot_type = 'logical', catalog_xmin::text FROM pg_replication_slots WHERE catalog_xmin IS NOT NULL";
+
+    private static final String OF_LOGICAL_SLOTS =
+            "SELECT slot_name::text, (%s)::text FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary";
+
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final KeptSession sql;
+    private final Logins logins;
+    private final Actions actions;
+    private final Job options;
+
+    private CopyProof proof = CopyProof.NONE;
+
+    /// The unverified copies at the last probe.
+    private List<String> unverified = List.of();
+
+    CopyCheck(
+            Background background,
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            KeptSession sql,
+            Logins logins,
+            Actions actions) {
+        this.settings = settings;
+        this.data = data;
+        this.sql = sql;
+        this.logins = logins;
+        this.actions = actions;
+        options = background.job("logical-slot-options");
+    }
+
+    /// @see CopyProof#marked
+    synchronized Map<String, SlotFacts> marked(
+            Map<String, SlotFacts> slots, Set<String> permanent) {
+        Map<String, SlotFacts> marked = proof.marked(slots, permanent);
+        unverified =
+                marked.entrySet().stream()
+                        .filter(slot -> slot.getValue().unproven())
+                        .map(Map.Entry::getKey)
+                        .sorted()
+                        .toList();
+        return marked;
+    }
+
+    /// Returns a warning to report after a promotion; null if all copies are verified.
+    synchronized @Nullable String warning() {
+        return unverified.isEmpty()
+                ? null
+                : "logical slots "
+                        + unverified
+                        + " were copied too recently to be verified: a consumer that cannot "
+                        + "resume from its slot must be reinitialized";
+    }
+
+    synchronized void copied(Collection<String> names) {
+        proof = proof.copied(names);
+    }
+
+    synchronized OrderResult prove(PostgresOrder.ProveSlots order) {
+        ServerAddress address = RecoverySettings.address(order.leader(), settings.get());
+        if (address == null) {
+            return new OrderResult.Failed("there is no leader to query");
+        }
+        try (RemoteSession primary = logins.open(logins.asRewind(address))) {
+            Integer kept = ask(primary, order);
+            Map<String, String> needs = ofOwnSlots("catalog_xmin");
+            Map<String, String> restarts = ofOwnSlots("restart_lsn");
+            for (String name : unverified) {
+                String needed = needs.get(name);
+                String restart = restarts.get(name);
+                if (needed != null
+                        && restart != null
+                        && proof.covers(kept, Integer.parseUnsignedInt(needed))
+                        && canDecode(primary, name, Lsn.parse(restart))) {
+                    proof = proof.with(name);
+                }
+            }
+            return OrderResult.DONE;
+        } catch (SQLException e) {
+            return new OrderResult.Failed("could not compare the logical slots: " + Sql.problem(e));
+        } catch (IOException e) {
+            return new OrderResult.Failed("could not store the snapshot of a logical slot: " + e);
+        }
+    }
+
+    /// Returns the `catalog_xmin` that the leader retains for this standby; null until feedback has
+    /// arrived.
+    private @Nullable Integer ask(RemoteSession primary, PostgresOrder.ProveSlots order)
+            throws SQLException {
+        Integer kept = null;
+        List<Integer> logical = new ArrayList<>();
+        for (RemoteSession.Row row : primary.rows(RETAINED)) {
+            int xmin = Integer.parseUnsignedInt(row.text(2));
+            if (row.text(0).equals(order.feedbackSlot())) {
+                kept = xmin;
+            } else if (row.text(1).equals("t")) {
+                logical.add(xmin);
+            }
+        }
+        proof = proof.answered(order.leader(), kept, logical);
+        return kept;
+    }
+
+    /// Fetches the snapshot of a copy that lacks it.
+    private boolean canDecode(RemoteSession primary, String slot, Lsn restart)
+            throws IOException, SQLException {
+        if (SlotSnapshots.exists(data, restart)) {
+            return true;
+        }
+        SlotSnapshots snapshots = SlotSnapshots.read(primary, slot);
+        if (snapshots == null) {
+            return false;
+        }
+        for (Lsn position : snapshots.positions()) {
+            if (!SlotWal.hasReceived(sql, position)) {
+                return false;
+            }
+        }
+        snapshots.install(data);
+        return true;
+    }
+
+    /// Has the options of verified copies compared now and then. Returns immediately.
+    synchronized void maintain(LocalPostgres seen) {
+        Upstream leader = proof.leader();
+        Set<String> verified = proof.verified();
+        if (seen instanceof LocalPostgres.Standby standby
+                && standby.isStreaming()
+                && standby.server().version() >= 140_000
+                && leader != null
+                && !verified.isEmpty()) {
+            String columns =
+                    standby.server().version() >= 170_000 ? "two_phase, failover" : "two_phase";
+            options.poll(OPTIONS_INTERVAL, () -> dropOutdated(leader, verified, columns));
+        }
+    }
+
+    private void dropOutdated(Upstream leader, Set<String> verified, String columns)
+            throws SQLException {
+        Map<String, String> own = ofOwnSlots(columns);
+        for (SlotStep.Drop drop :
+                SlotChanges.ofOutdatedCopies(verified, own, ofLeadersSlots(leader, columns))) {
+            ReplicationSlots.dropCopy(actions, sql::one, drop);
+        }
+    }
+
+    /// Returns columns of this server's logical slots as one text, by name.
+    private Map<String, String> ofOwnSlots(String columns) throws SQLException {
+        return sql.call(session -> {
+            Map<String, String> values = new HashMap<>();
+            try (Statement statement = session.createStatement();
+                    ResultSet rows = statement.executeQuery(OF_LOGICAL_SLOTS.formatted(columns))) {
+                while (rows.next()) {
+                    values.put(rows.getString(1), rows.getString(2));
+                }
+            }
+            return values;
+        });
+    }
+
+    private Map<String, String> ofLeadersSlots(Upstream leader, String columns) {
+        ServerAddress address = RecoverySettings.address(leader, settings.get());
+        if (address == null) {
+            return Map.of();
+        }
+        try (RemoteSession primary = logins.open(logins.asRewind(address))) {
+            Map<String, String> values = new HashMap<>();
+            primary.rows(OF_LOGICAL_SLOTS.formatted(columns) + " AND NOT pg_is_in_recovery()")
+                    .forEach(row -> values.put(row.text(0), row.text(1)));
+            return values;
+        } catch (SQLException _) {
+            // The leader may have changed, and other alarms report one that is unreachable.
+            return Map.of();
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.tamada.pg.replication;
+
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.Upstream;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// What a standby knows about the catalog rows that its copies of logical slots need.
+///
+/// Decoding old changes requires old catalog rows. The primary's own slots retain them, but as
+/// those slots advance, vacuum removes rows that a lagging copy still needs. The rows are retained
+/// for the copies too once the standby's feedback has reached its physical slot on the primary.
+///
+/// @param leader the leader that was asked; null if none was
+/// @param horizon the oldest `catalog_xmin` of the leader's logical slots when this standby's
+///   feedback was first seen. Rows before it may be gone
+/// @param verified the copies that would work after a promotion
+public record CopyProof(
+        @Nullable Upstream leader, @Nullable Integer horizon, Set<String> verified) {
+
+    public static final CopyProof NONE = new CopyProof(null, null, Set.of());
+
+    public CopyProof {
+        verified = Set.copyOf(verified);
+    }
+
+    /// Returns the proof after slots have been copied.
+    public CopyProof copied(Collection<String> names) {
+        Set<String> others = new HashSet<>(verified);
+        others.removeAll(names);
+        return new CopyProof(leader, horizon, others);
+    }
+
+    /// Returns the proof after a leader's answer. It starts anew with another leader.
+    ///
+    /// @param kept the `catalog_xmin` that the leader retains for this standby; null until feedback
+    ///   has arrived
+    /// @param logical the `catalog_xmin` of each of the leader's logical slots
+    public CopyProof answered(Upstream asked, @Nullable Integer kept, Collection<Integer> logical) {
+        CopyProof known = asked.equals(leader) ? this : NONE;
+        Integer oldest = logical.stream().reduce((a, b) -> isBefore(a, b) ? a : b).orElse(null);
+        return new CopyProof(
+                asked,
+                kept != null && known.horizon == null ? oldest : known.horizon,
+                known.verified);
+    }
+
+    /// Whether the leader has, and retains, the rows that a copy needs.
+    ///
+    /// @param kept as in the last answer
+    /// @param needed the `catalog_xmin` of the copy
+    public boolean covers(@Nullable Integer kept, int needed) {
+        return kept != null
+                && horizon != null
+                && !isBefore(kept, horizon)
+                && !isBefore(needed, kept);
+    }
+
+    /// Returns the proof with one more verified copy.
+    public CopyProof with(String name) {
+        Set<String> all = new HashSet<>(verified);
+        all.add(name);
+        return new CopyProof(leader, horizon, all);
+    }
+
+    /// Returns a standby's slots with the unverified copies marked.
+    ///
+    /// @param permanent the slots that every member should have
+    public Map<String, SlotFacts> marked(Map<String, SlotFacts> slots, Set<String> permanent) {
+        Map<String, SlotFacts> result = new HashMap<>(slots);
+        result.replaceAll((name, slot) ->
+                slot.withUnproven(
+                        slot.logical()
+                                && !slot.synced()
+                                && permanent.contains(name)
+                                && !verified.contains(name)));
+        return result;
+    }
+
+    /// Transaction IDs wrap around at 2^32.
+    private static boolean isBefore(int one, int other) {
+        return one - other < 0;
+    }
+}

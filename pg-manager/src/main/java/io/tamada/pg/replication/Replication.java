@@ -1,0 +1,177 @@
+package io.tamada.pg.replication;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.SlotPlan;
+import io.tamada.ha.port.SlotRecord;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.config.Configuration;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.settings.ServerSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The replication of the local server: its slots, its upstream and its synchronous standbys.
+public final class Replication {
+
+    /// Restarts the standby.
+    @FunctionalInterface
+    public interface Restart {
+        /// @param whileStopped is run between the stop and the start
+        TaskResult around(WhileStopped whileStopped) throws InterruptedException;
+    }
+
+    /// Work on the files of a stopped server.
+    @FunctionalInterface
+    public interface WhileStopped {
+        void run() throws InterruptedException;
+    }
+
+    private final TimeSource time;
+    private final DataDirectory data;
+    private final OrderedSettings ordered;
+    private final Configuration configuration;
+    private final Supplier<PostgresInstance> instance;
+    private final SlotRecordFile record;
+    private final IdleSlots idle = new IdleSlots();
+    private final ReplicationSlots slots;
+    private final LogicalSlotCopy copies;
+    private final CopyCheck check;
+    private final ReplicationSource source;
+    private final WaitingCommits commits;
+    private final SynchronousNames names;
+
+    /// Why the last copy of logical slots from the leader failed; null if it did not.
+    private volatile @Nullable String copyFailure;
+
+    public Replication(
+            Background background,
+            Supplier<ServerSettings> settings,
+            Supplier<PostgresInstance> instance,
+            ServerRuntimeState memory,
+            Configuration configuration,
+            RoleCallbacks callbacks) {
+        PostgresInstance parts = instance.get();
+        time = background.time();
+        data = parts.data;
+        ordered = memory.ordered;
+        this.configuration = configuration;
+        this.instance = instance;
+        record = new SlotRecordFile(data);
+        slots = new ReplicationSlots(background, parts.sql, parts.logins, parts.actions);
+        copies = new LogicalSlotCopy(time, settings, data, parts.control, parts.sql, parts.logins);
+        check = new CopyCheck(background, settings, data, parts.sql, parts.logins, parts.actions);
+        source = new ReplicationSource(configuration, memory, callbacks);
+        commits = new WaitingCommits(background, parts.sql, parts.checkpointer, parts.actions);
+        names = new SynchronousNames(time, configuration, memory, callbacks, commits);
+    }
+
+    /// Takes note of a probe.
+    ///
+    /// @param bootstrapping whether the cluster is being created on this server
+    public void observe(LocalPostgres seen, boolean bootstrapping) {
+        ClusterSettings cluster = ordered.cluster();
+        record.update(seen, bootstrapping ? cluster.permanentSlots().keySet() : Set.of());
+        idle.update(
+                seen,
+                (name, slot) -> IdleSlots.owner(name, slot, cluster, record.current()),
+                () -> data.walDirectory().toFile().getUsableSpace(),
+                time.nanos());
+    }
+
+    /// Releases waiting commits and drops outdated copies of logical slots, in the background.
+    public void maintain(LocalPostgres seen) {
+        commits.maintain(seen);
+        check.maintain(seen);
+    }
+
+    /// Returns a standby's slots with the unverified copies marked.
+    public Map<String, SlotFacts> marked(Map<String, SlotFacts> found) {
+        return check.marked(found, ordered.cluster().permanentSlots().keySet());
+    }
+
+    public SlotRecord slotRecord() {
+        return record.current();
+    }
+
+    public List<Problem> problems() {
+        return idle.problems();
+    }
+
+    /// Returns what a promotion now would mean for logical consumers; null if nothing.
+    public @Nullable String promotionWarning() {
+        return check.warning();
+    }
+
+    /// Called when the dynamic configuration is ordered.
+    public void configured(ClusterSettings cluster) {
+        record.configured(cluster);
+    }
+
+    /// Points the running standby at its source.
+    public OrderResult follow(Upstream upstream, boolean leading, Deadline by)
+            throws InterruptedException {
+        return source.follow(instance.get(), upstream, leading, by);
+    }
+
+    /// Puts a value of `synchronous_standby_names` in force.
+    public OrderResult setSynchronousStandbys(String value, Deadline by)
+            throws InterruptedException {
+        return names.set(instance.get(), value, by);
+    }
+
+    /// Creates, advances and drops slots.
+    public OrderResult syncSlots(SlotPlan plan, Deadline by) throws InterruptedException {
+        boolean logical =
+                plan.wanted().values().stream()
+                        .anyMatch(slot -> slot.definition() instanceof SlotDefinition.Logical);
+        configuration.needFeedback(instance.get(), logical && data.hasStandbySignal());
+        record.planned(plan);
+        return slots.sync(plan, record.probed(), copyFailure, by);
+    }
+
+    /// Verifies the copies of logical slots with the leader.
+    public OrderResult proveSlots(PostgresOrder.ProveSlots order) throws InterruptedException {
+        configuration.needFeedback(instance.get(), true);
+        return check.prove(order);
+    }
+
+    /// Checks whether [#copySlots] could succeed, and changes nothing.
+    public OrderResult checkSlotCopy(Upstream leader, Set<String> wanted)
+            throws InterruptedException {
+        String obstacle = copies.obstacle(leader, wanted);
+        copyFailure = obstacle;
+        return obstacle == null ? OrderResult.DONE : new OrderResult.Failed(obstacle);
+    }
+
+    /// Copies logical slots from the leader to this standby.
+    public TaskResult copySlots(Upstream leader, Set<String> wanted, Restart restart)
+            throws InterruptedException {
+        return copies.copy(leader, wanted, restart, check::copied);
+    }
+
+    /// Takes note of the result of a task. That of a copy explains the slots that are still
+    /// missing.
+    public void taskEnded(PostgresTask task, TaskResult result) {
+        if (task instanceof PostgresTask.CopyLogicalSlots) {
+            copyFailure = result instanceof TaskResult.Failed(String problem, _) ? problem : null;
+        }
+    }
+}
