@@ -27,15 +27,13 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.port.internal.ServerAction;
-import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.Configuration;
-import io.tamada.pg.data.CopyMark;
 import io.tamada.pg.data.DataLocation;
-import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.data.DataState;
 import io.tamada.pg.health.ClosedStandbyProbe;
 import io.tamada.pg.health.HealthWatch;
 import io.tamada.pg.health.MissingWalDetector;
@@ -195,7 +193,7 @@ public final class PostgresManager implements PostgresControl {
         replayRelease = new ReplayRelease(background);
         firstLocation = DataLocation.of(settings.dataDir);
         current = settings;
-        instance = new PostgresInstance(() -> current, runner, actions, session);
+        instance = new PostgresInstance(() -> current, runner, actions, session, memory.creation);
         origin = new OriginFile(background, instance.data, instance.postmaster);
         lineage = new LocalLineage(instance.data, instance.postmaster);
         address = new PublishedAddress(instance.data, instance.postmaster);
@@ -378,10 +376,7 @@ public final class PostgresManager implements PostgresControl {
             return null;
         }
         String obstacle = now.programs.obstacle();
-        if (obstacle == null) {
-            obstacle = now.unwritable();
-        }
-        return obstacle != null ? obstacle : now.foreignContent();
+        return obstacle != null ? obstacle : now.store.fillObstacle();
     }
 
     /// Returns the URL to publish under these settings. It is [PostgresSettings#connUrl], except
@@ -426,7 +421,7 @@ public final class PostgresManager implements PostgresControl {
         }
         origin.refresh();
         lastUpstream.readOnce(now);
-        copied = new CopyMark(now.data).isSet();
+        copied = now.store.isCopy();
         Lineage promotions = lineage.of(seen);
         dataFacts =
                 new DataFacts(
@@ -482,14 +477,12 @@ public final class PostgresManager implements PostgresControl {
     }
 
     private static DataFacts.Interrupted interrupted(PostgresInstance now) {
-        return switch (now.intents.kind()) {
-            case NONE, CLONE, BOOTSTRAP -> DataFacts.Interrupted.NOTHING;
-            case RECOVERY -> DataFacts.Interrupted.BOOTSTRAP;
+        return switch (now.store.state()) {
+            case DataState.Recovering _ -> DataFacts.Interrupted.BOOTSTRAP;
             // A rewind started by a killed agent may still finish.
-            case REWIND ->
-                    now.orphans.on() == null
-                            ? DataFacts.Interrupted.REWIND
-                            : DataFacts.Interrupted.NOTHING;
+            case DataState.HalfRewound _ when now.orphans.on() == null ->
+                    DataFacts.Interrupted.REWIND;
+            default -> DataFacts.Interrupted.NOTHING;
         };
     }
 
@@ -687,11 +680,8 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public void caughtUp() {
-        DataDirectory data = instance.data;
         copied = false;
-        if (new CopyMark(data).clear()) {
-            flushes.request(() -> DurableFiles.sync(data.root()));
-        }
+        instance.store.caughtUp(flushes);
     }
 
     @Override

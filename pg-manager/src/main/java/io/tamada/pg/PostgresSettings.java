@@ -2,9 +2,7 @@ package io.tamada.pg;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
-import io.tamada.pg.data.Intent;
-import io.tamada.pg.data.IntentFile;
-import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.data.DataState;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.ServerSettings;
 import java.nio.file.Path;
@@ -116,7 +114,7 @@ public final class PostgresSettings {
     /// Whether the data directory holds a bootstrap that has not finished. Its [#DYNAMIC_COPY] may
     /// then be that of another cluster's backup.
     public boolean hasUnfinishedBootstrap() {
-        Intent.Kind kind = new IntentFile(new DataDirectory(server.dataDir), () -> server).kind();
-        return kind == Intent.Kind.BOOTSTRAP || kind == Intent.Kind.RECOVERY;
+        DataState state = DataState.read(server);
+        return state instanceof DataState.Recovering || state.equals(new DataState.Filling(true));
     }
 }

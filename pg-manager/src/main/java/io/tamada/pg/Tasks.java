@@ -13,7 +13,7 @@ import io.tamada.pg.archive.Archive;
 import io.tamada.pg.bootstrap.Bootstrap;
 import io.tamada.pg.bootstrap.Cloning;
 import io.tamada.pg.config.Configuration;
-import io.tamada.pg.data.Intent;
+import io.tamada.pg.data.DataState;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
@@ -181,7 +181,7 @@ final class Tasks {
                     "check that postgresql.authentication.rewind can log in to the leader, and this host's free space and limits; the agent retries");
         }
         // The alarm for half-rewound data does not know the cause.
-        return instance.intents.kind() == Intent.Kind.REWIND
+        return instance.store.state() instanceof DataState.HalfRewound
                 ? ServerAlarms.REWIND_FAILED.problem(
                         problem, "remove the cause before the data is replaced")
                 : null;
@@ -256,9 +256,7 @@ final class Tasks {
             settling.request(() -> {
                 if (started) {
                     configuration.started(instance);
-                    if (!memory.creation.isFilling()) {
-                        instance.intents.methodEnded();
-                    }
+                    instance.store.serverStarted();
                 }
                 settle(instance);
             });

@@ -12,12 +12,32 @@ public enum Action {
             "the data is about to be replaced, and they have outlived an earlier agent"),
 
     // The data directory.
-
-    // The archive.
+    DELETE_DATA(
+            InPause.ALLOWED,
+            "empty directories",
+            "a clone replaces the data, or a recorded clone or bootstrap has not finished"),
+    SET_BOOTSTRAP_ASIDE(
+            InPause.ALLOWED,
+            "move the data of a bootstrap aside",
+            "the bootstrap has failed or was interrupted"),
+    SET_FILES_ASIDE(
+            InPause.ALLOWED,
+            "move files of unknown origin aside",
+            "they are in the way of a requested clone"),
     ERASE_ABANDONED_WAL(
             InPause.ALLOWED,
             "erase abandoned WAL",
             "a rewind has left segments that go on past the fork point"),
+    DELETE_COPIED_SLOTS(
+            InPause.ALLOWED,
+            "delete slots",
+            "pg_rewind has copied them from the source, before PostgreSQL 11"),
+    DELETE_UNCONFIRMED_WAL(
+            InPause.ALLOWED,
+            "delete saved WAL",
+            "no client saw its commits acknowledged, and newer WAL needs the room"),
+
+    // The archive.
 
     // Replication.
     DROP_SLOT(

@@ -38,7 +38,8 @@ final class ArchivedHistory {
             return false;
         }
         String name = HistoryFiles.name(timeline);
-        Path temporary = local.file(timeline).resolveSibling(SideFile.RESTORED_HISTORY.fileName(name));
+        Path temporary =
+                local.file(timeline).resolveSibling(SideFile.RESTORED_HISTORY.fileName(name));
         try {
             if (!commands.fetch(command, name, temporary, timeout).succeeded()
                     || !Files.exists(temporary)) {

@@ -1,6 +1,5 @@
 package io.tamada.pg.bootstrap;
 
-import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.internal.Errors;
@@ -8,8 +7,8 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.config.Configuration;
-import io.tamada.pg.data.DataRemoval;
 import io.tamada.pg.data.DataReplacement;
+import io.tamada.pg.data.DataState;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.instance.PostgresInstance;
@@ -18,7 +17,6 @@ import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.server.ServerRuntimeState;
-import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.DynamicCopy;
 import io.tamada.pg.settings.ServerSettings;
@@ -28,7 +26,6 @@ import io.tamada.pg.sql.Sql;
 import io.tamada.pg.task.ServerStart;
 import io.tamada.pg.task.ServerStop;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -63,16 +60,17 @@ public final class Bootstrap {
     /// data is complete.
     public TaskResult initialize(PostgresInstance instance, TaskProgress progress, long fence)
             throws InterruptedException {
-        memory.creation.forgetCreated();
-        Intent left = instance.intents.read();
-        Intent resumed = left != null && left.kind() == Intent.Kind.RECOVERY ? left : null;
-        String obstacle = obstacle(instance, resumed != null);
+        instance.store.forgetCreated();
+        boolean resumes = instance.store.state() instanceof DataState.Recovering;
+        String obstacle = instance.programs.obstacle();
+        if (obstacle == null) {
+            obstacle = instance.store.beginBootstrap();
+        }
         if (obstacle != null) {
             return new TaskResult.Failed(obstacle, false);
         }
         BootstrapSettings.Custom custom = instance.settings.bootstrap.custom();
-        memory.creation.bootstrapBegins(resumed);
-        String problem = resumed == null ? create(instance, custom, progress) : null;
+        String problem = resumes ? null : create(instance, custom, progress);
         if (problem != null) {
             return new TaskResult.Failed(problem, true);
         }
@@ -82,10 +80,7 @@ public final class Bootstrap {
                         : PostgresState.STARTING_AFTER_CUSTOM_BOOTSTRAP);
         boolean recovered;
         try {
-            recovered =
-                    resumed != null
-                            && !instance.data.hasRecoverySignal()
-                            && timeline(instance) > resumed.timeline();
+            recovered = resumes && instance.store.hasRecovered();
         } catch (IOException e) {
             return new TaskResult.Failed("could not resume the bootstrap: " + Errors.text(e), true);
         }
@@ -99,16 +94,10 @@ public final class Bootstrap {
             BootstrapSettings.@Nullable Custom custom,
             TaskProgress progress)
             throws InterruptedException {
-        memory.creation.fillBegins();
-        try {
-            Intent left = instance.intents.read();
-            if (left != null && instance.data.hasData()) {
-                // The data may be complete, and there is no leader to copy it from again.
-                DataRemoval.moveAside(instance.data, left);
-                instance.intents.delete();
-            }
-            DataReplacement replacement = DataReplacement.of(instance, Intent.Kind.BOOTSTRAP);
-            String obstacle = DataReplacement.obstacle(instance);
+        try (var _ = instance.store.filling()) {
+            instance.store.spareInterrupted();
+            DataReplacement replacement = instance.store.plan(Intent.Kind.BOOTSTRAP);
+            String obstacle = instance.store.replacementObstacle();
             if (obstacle != null) {
                 return obstacle;
             }
@@ -124,31 +113,15 @@ public final class Bootstrap {
                                 ? initdb(instance, replacement, progress)
                                 : custom(instance, custom, replacement, progress);
             } finally {
-                if (!replacement.isDisplaced()) {
-                    memory.creation.hasCreated(replacement.intent());
-                    if (instance.data.isEmpty()) {
-                        // The agent may stop before it discards the attempt.
-                        replacement.abandon("the bootstrap has created nothing");
-                    }
-                }
+                instance.store.afterBootstrapMethod(replacement);
             }
             if (problem == null) {
-                instance.data.sync();
-                instance.intents.write(replacement.intent().recovering(timeline(instance)));
+                instance.store.beginRecovery(replacement);
             }
             return problem;
         } catch (IOException e) {
             return "could not initialize a new cluster: " + e;
-        } finally {
-            memory.creation.fillEnds();
         }
-    }
-
-    /// Returns the latest timeline in the control file. It increases at the end of recovery.
-    private static int timeline(PostgresInstance instance)
-            throws IOException, InterruptedException {
-        ControlData control = instance.control.read(Binaries.QUICK);
-        return control == null ? 0 : control.latestTimeline().value();
     }
 
     private static ServerStart.Mode mode(BootstrapSettings.@Nullable Custom custom) {
@@ -161,31 +134,6 @@ public final class Bootstrap {
         return custom.keepExistingRecoveryConf()
                 ? new ServerStart.Mode.AsLeft()
                 : new ServerStart.Mode.Primary();
-    }
-
-    private static @Nullable String obstacle(PostgresInstance instance, boolean resumes)
-            throws InterruptedException {
-        String obstacle = instance.programs.obstacle();
-        if (obstacle == null) {
-            obstacle = instance.unwritable();
-        }
-        if (obstacle != null || resumes) {
-            return obstacle;
-        }
-        try {
-            obstacle = DataReplacement.obstacle(instance);
-            if (obstacle == null
-                    && instance.data.hasData()
-                    && instance.intents.kind() == Intent.Kind.CLONE) {
-                return "data directory "
-                        + instance.data.root()
-                        + " contains an interrupted clone or a restored backup: move the files away, or "
-                        + "delete its .intent file to use the data";
-            }
-            return obstacle != null ? obstacle : DataRemoval.tooManyFailures(instance.data);
-        } catch (IOException e) {
-            return "could not read data directory " + instance.data.root() + ": " + Errors.text(e);
-        }
     }
 
     private static @Nullable String initdb(
@@ -236,9 +184,8 @@ public final class Bootstrap {
                     + " did not create a database cluster in "
                     + instance.data.root();
         }
-        instance.data.closeToOthers();
+        instance.store.tidyCopy();
         instance.files.restoreBackups();
-        Files.deleteIfExists(instance.data.file("promote"));
         DynamicCopy.setAside(instance.data.root());
         if (!hasOtherRules(instance.settings)) {
             instance.files.appendHba(instance.settings.bootstrap.hba());
@@ -260,14 +207,13 @@ public final class Bootstrap {
                 }
             }
             Roles.others(connection, instance.settings, instance.programs.version());
-            instance.intents.delete();
+            instance.store.commitBootstrap();
         } catch (SQLException e) {
             return new TaskResult.Failed(
                     "could not create roles in the new cluster: " + Sql.problem(e), true);
         } catch (IOException e) {
             return new TaskResult.Failed("could not run post_bootstrap: " + e, true);
         }
-        memory.creation.bootstrapEnds();
 
         memory.role.assume(MemberRole.PRIMARY);
         Configuration.saveBackups(instance);
@@ -323,8 +269,7 @@ public final class Bootstrap {
     /// Moves aside the data that this manager has just created. Never moves other data.
     public TaskResult discard(PostgresInstance instance, TaskProgress progress)
             throws InterruptedException {
-        Intent created = memory.creation.created();
-        if (created == null) {
+        if (!instance.store.hasCreated()) {
             return TaskResult.success();
         }
         TaskResult stopped =
@@ -339,12 +284,9 @@ public final class Bootstrap {
         if (!stopped.succeeded()) {
             return stopped;
         }
-        memory.creation.bootstrapEnds();
         memory.role.assume(MemberRole.UNINITIALIZED);
         try {
-            DataRemoval.moveAside(instance.data, created);
-            instance.intents.delete();
-            memory.creation.forgetCreated();
+            instance.store.discardCreated();
             return TaskResult.success();
         } catch (IOException e) {
             return new TaskResult.Failed(

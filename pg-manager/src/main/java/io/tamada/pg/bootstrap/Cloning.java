@@ -6,11 +6,9 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.pg.data.CopyMark;
-import io.tamada.pg.data.DataRemoval;
 import io.tamada.pg.data.DataReplacement;
+import io.tamada.pg.data.DataState;
 import io.tamada.pg.data.Intent;
-import io.tamada.pg.data.Leftovers;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.login.ToolLogin;
@@ -24,7 +22,6 @@ import io.tamada.pg.settings.ReplicaMethod;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,29 +55,17 @@ public final class Cloning {
             boolean baseBackupOnly,
             TaskProgress progress)
             throws InterruptedException {
-        memory.creation.forgetCreated();
         try {
-            Intent left = instance.intents.read();
-            if (left != null
-                    && left.kind() == Intent.Kind.RECOVERY
-                    && instance.postmaster.find() == null) {
-                // Another member has bootstrapped the cluster in the meantime.
-                DataRemoval.moveAside(instance.data, left);
-                instance.intents.delete();
-            }
-            DataReplacement replacement = DataReplacement.of(instance, Intent.Kind.CLONE);
-            if (memory.creation.takeSeenEmpty()
-                    && instance.data.hasData()
-                    && !instance.intents.kind().fills()) {
+            instance.store.beforeClone(instance.postmaster.find() != null);
+            DataReplacement replacement = instance.store.plan(Intent.Kind.CLONE);
+            if (instance.store.hasAppeared()) {
                 return new TaskResult.Failed("data has appeared in " + instance.data.root(), true);
             }
-            String obstacle =
-                    instance.data.hasData() || !Files.isDirectory(instance.data.root())
-                            ? null
-                            : DataReplacement.obstacle(instance);
-            return obstacle == null
-                    ? replace(instance, source, baseBackupOnly, replacement, progress)
-                    : new TaskResult.Failed(obstacle, false);
+            return switch (instance.store.state()) {
+                case DataState.Unreadable(String problem) -> new TaskResult.Failed(problem, true);
+                case DataState.Remains(String problem) -> new TaskResult.Failed(problem, false);
+                default -> replace(instance, source, baseBackupOnly, replacement, progress);
+            };
         } catch (IOException e) {
             return new TaskResult.Failed("could not create the replica: " + e, true);
         }
@@ -94,14 +79,14 @@ public final class Cloning {
             boolean baseBackupOnly,
             TaskProgress progress)
             throws InterruptedException {
-        List<Path> kept;
+        List<String> kept;
         DataReplacement replacement;
         try {
-            replacement = DataReplacement.of(instance, Intent.Kind.CLONE);
+            replacement = instance.store.plan(Intent.Kind.CLONE);
             Intent intent = replacement.intent();
             kept =
-                    Leftovers.moveAside(
-                            instance, targets(instance, source, baseBackupOnly, intent), intent);
+                    instance.store.makeRoom(
+                            targets(instance, source, baseBackupOnly, intent), intent);
         } catch (IOException e) {
             return new TaskResult.Failed("could not make room for the copy: " + e, true);
         }
@@ -145,11 +130,10 @@ public final class Cloning {
         if (unkept != null) {
             return new TaskResult.Failed(unkept, true);
         }
-        memory.creation.fillBegins();
-        memory.run.forgetUp();
-        callbacks.dataRemoved();
-        progress.state(PostgresState.CREATING_REPLICA);
-        try {
+        try (var _ = instance.store.filling()) {
+            memory.run.forgetUp();
+            callbacks.dataRemoved();
+            progress.state(PostgresState.CREATING_REPLICA);
             return byMethods(
                     instance,
                     source,
@@ -159,7 +143,6 @@ public final class Cloning {
         } catch (IOException e) {
             return new TaskResult.Failed("could not create the replica: " + e, true);
         } finally {
-            memory.creation.fillEnds();
             progress.state(PostgresState.STOPPED);
         }
     }
@@ -167,10 +150,7 @@ public final class Cloning {
     private static @Nullable String obstacle(PostgresInstance instance)
             throws InterruptedException {
         String obstacle = instance.programs.obstacle();
-        if (obstacle == null) {
-            obstacle = instance.unwritable();
-        }
-        return obstacle != null ? obstacle : instance.foreignContent();
+        return obstacle != null ? obstacle : instance.store.fillObstacle();
     }
 
     /// Runs the checks that are possible while the server is still running.
@@ -195,11 +175,11 @@ public final class Cloning {
             return NO_SOURCE;
         }
         try {
-            Intent intent = DataReplacement.of(instance, Intent.Kind.CLONE).intent();
+            Intent intent = instance.store.plan(Intent.Kind.CLONE).intent();
             BackupLayout layout = BackupLayout.of(instance, address, options, intent);
             String blocked = layout.mountPoint(instance.data.root());
             if (blocked == null) {
-                blocked = Leftovers.obstacle(instance, layout.outside(), intent);
+                blocked = instance.store.roomObstacle(layout.outside(), intent);
             }
             return blocked != null && instance.data.hasData()
                     ? blocked + BaseBackup.UNCHANGED
@@ -215,7 +195,7 @@ public final class Cloning {
         ServerAddress address = RecoverySettings.address(source, instance.settings);
         if (address == null
                 || !instance.data.hasRemains()
-                || instance.intents.kind() != Intent.Kind.NONE) {
+                || instance.store.state().isUnfinished()) {
             return null;
         }
         try {
@@ -286,16 +266,11 @@ public final class Cloning {
 
     private void finish(PostgresInstance instance, DataReplacement replacement)
             throws IOException, InterruptedException {
-        replacement.restoreWalLink();
-        instance.data.closeToOthers();
+        instance.store.restoreWalLink(replacement);
+        instance.store.tidyCopy();
         instance.files.restoreBackups();
-        Files.deleteIfExists(instance.data.file("promote"));
-        Files.deleteIfExists(instance.data.file("postmaster.pid"));
         instance.files.markStandby(instance.programs.version());
-        new CopyMark(instance.data).set();
-        instance.data.sync();
-        instance.intents.delete();
-        memory.creation.hasCreated(replacement.intent());
+        instance.store.commitClone(replacement);
         memory.run.dataReplaced();
         memory.role.hasStandbyData();
     }
@@ -357,7 +332,7 @@ public final class Cloning {
                                     .with(login.environment()),
                             method.mountsData());
             if (result.succeeded()) {
-                instance.data.finished();
+                instance.store.acceptCopy();
             }
             if (result.succeeded() && instance.data.hasData()) {
                 return foreignResult(instance, method);

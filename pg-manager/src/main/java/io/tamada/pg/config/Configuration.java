@@ -393,7 +393,7 @@ public final class Configuration implements AutoCloseable {
     private @Nullable String checkRestart(PostgresInstance instance) throws InterruptedException {
         String certain = instance.programs.obstacle();
         if (certain == null) {
-            certain = instance.unwritable();
+            certain = instance.store.unwritable();
         }
         if (certain == null) {
             certain = PreloadedLibraries.missing(instance);
@@ -417,7 +417,7 @@ public final class Configuration implements AutoCloseable {
         }
         try {
             // The server is running as a member, so any recorded operation on its data is complete.
-            instance.intents.delete();
+            instance.store.serverRuns();
         } catch (IOException e) {
             return new OrderResult.Failed(
                     "could not delete the intent file of a completed operation: " + e);

@@ -4,6 +4,7 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.CheckedDirectories;
+import io.tamada.pg.os.FileTrees;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -15,12 +16,13 @@ import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The only code that deletes or moves a data directory. Outside the directory it touches only what
+/// Deletes or moves a data directory for [DataStore]. Outside the directory it touches only what
 /// the [Intent] covers. A symbolic link does not prove ownership, because a copy may link to its
 /// source's files.
 public final class DataRemoval {
@@ -33,11 +35,15 @@ public final class DataRemoval {
     private DataRemoval() {}
 
     /// Deletes the content. The directories themselves stay, because they may be mount points.
-    public static void delete(
+    ///
+    /// @return the directories that had content
+    public static List<String> delete(
             DataDirectory data, Intent intent, CheckedDirectories checked, String why)
             throws IOException {
         checked.verify();
+        List<Path> emptied = new ArrayList<>();
         if (!data.isEmpty()) {
+            emptied.add(data.root());
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Deleting the content of the data directory {0}: {1}",
@@ -49,12 +55,29 @@ public final class DataRemoval {
             DurableFiles.sync(data.file("global"));
         }
         for (Path directory : intent.walDirectories()) {
+            if (!DataDirectory.isEmpty(directory)) {
+                emptied.add(directory);
+            }
             deleteEntries(directory, _ -> true, checked);
         }
         for (Path location : intent.tablespaces()) {
+            emptied.addAll(covered(location, intent));
             deleteEntries(location, intent::coversInTablespace, checked);
         }
         deleteEntries(data.root(), _ -> true, checked);
+        return emptied.stream().map(Path::toString).toList();
+    }
+
+    /// @return those that existed
+    static List<String> deleteAll(List<Path> paths) throws IOException {
+        List<String> deleted = new ArrayList<>();
+        for (Path path : paths) {
+            if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+                FileTrees.delete(path);
+                deleted.add(path.toString());
+            }
+        }
+        return deleted;
     }
 
     /// Deletes through the open directory, so that a mount on its path cannot redirect that.
@@ -81,7 +104,7 @@ public final class DataRemoval {
             } else if (entries instanceof SecureDirectoryStream<Path> open) {
                 deleteEntry(open, entry);
             } else {
-                deleteTree(entry);
+                FileTrees.delete(entry);
             }
         }
         return emptied;
@@ -115,21 +138,6 @@ public final class DataRemoval {
         return DataDirectory.entries(location).stream().filter(intent::coversInTablespace).toList();
     }
 
-    public static void deleteContent(Path directory) throws IOException {
-        DataDirectory.each(directory, DataRemoval::deleteTree);
-    }
-
-    /// Does not follow symbolic links.
-    public static void deleteTree(Path path) throws IOException {
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            deleteContent(path);
-            if (Files.exists(path.resolve("lost+found"))) {
-                return;
-            }
-        }
-        Files.deleteIfExists(path);
-    }
-
     /// Returns why no further bootstrap may start; null if the limit has not been reached.
     public static @Nullable String tooManyFailures(DataDirectory data) {
         Path last = numbered(data.root(), SideFile.FAILED_BOOTSTRAP, FAILED_MAX);
@@ -140,11 +148,13 @@ public final class DataRemoval {
     }
 
     /// Renames the directory to `….failed`, `….failed.2` and so on, and likewise what it covers.
-    public static void moveAside(DataDirectory data, Intent intent) throws IOException {
+    ///
+    /// @return its new name; nothing if it was empty
+    public static List<String> moveAside(DataDirectory data, Intent intent) throws IOException {
         Map<Path, Path> moved = new HashMap<>();
         Map<String, Path> links = data.links();
         if (data.isEmpty()) {
-            return;
+            return List.of();
         }
         Path aside = Files.move(data.root(), freeName(data.root(), SideFile.FAILED_BOOTSTRAP));
         LOG.log(
@@ -177,6 +187,7 @@ public final class DataRemoval {
                 Files.createSymbolicLink(aside.resolve(link.getKey()), target);
             }
         }
+        return List.of(aside.toString());
     }
 
     /// Moves entries of a directory to `NAME.kept`, `NAME.kept.2` and so on, and returns that
@@ -214,7 +225,7 @@ public final class DataRemoval {
         if (Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS)
                 && (Files.exists(to) || !isSameDevice(from, to.getParent()))) {
             DurableFiles.createDirectories(to, Files.getPosixFilePermissions(from));
-            DataDirectory.each(from, entry -> moveTree(entry, to.resolve(entry.getFileName())));
+            FileTrees.each(from, entry -> moveTree(entry, to.resolve(entry.getFileName())));
             Files.delete(from);
         } else {
             Files.move(from, to);

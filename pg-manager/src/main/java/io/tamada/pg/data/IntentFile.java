@@ -6,6 +6,7 @@ import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.RuntimeFiles;
+import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.io.StringReader;
@@ -90,21 +91,38 @@ public final class IntentFile {
     /// Notes that a user's method runs, until the next change of the intent. It may replace the
     /// directory, to which the intent then no longer applies.
     ///
-    /// @param place that of the directory when the method began
+    /// @param place the [#place] of the directory when the method began
     public void methodRuns(String place) throws IOException {
         write(places(SideFile.METHOD_NOTE), place);
     }
 
-    public void methodEnded() throws IOException {
+    void methodEnded() throws IOException {
         delete(places(SideFile.METHOD_NOTE));
     }
 
-    /// Returns the file that [#methodRuns] has left; null for none.
+    /// Returns where the data directory's path leads, and on a second line its mount point.
+    static String place(Path root) {
+        return Mounts.target(root) + "\n" + Mounts.of(root).point();
+    }
+
+    private boolean isLateVolume(Path note) {
+        try {
+            String before = Files.readString(note);
+            return StartRecord.read(data, settings.get().name) != null
+                    && before.startsWith(Mounts.target(data.root()) + "\n")
+                    && !before.equals(place(data.root()));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// Returns the file that [#methodRuns] has left; null for none. This member's own data on a
+    /// volume that was mounted late is clearly not that method's result.
     public @Nullable Path unfinishedMethod() {
         for (Path file : places(SideFile.METHOD_NOTE)) {
             try {
                 if (RuntimeFiles.isOwn(file)) {
-                    return file;
+                    return isLateVolume(file) ? null : file;
                 }
             } catch (IOException _) {
                 // The method has just ended.
@@ -159,12 +177,6 @@ public final class IntentFile {
             }
         }
         return null;
-    }
-
-    /// Returns the recorded operation; [Intent.Kind#NONE] without a record.
-    public Intent.Kind kind() {
-        Intent intent = read();
-        return intent == null ? Intent.Kind.NONE : intent.kind();
     }
 
     private @Nullable Intent read(Path file) throws IOException {

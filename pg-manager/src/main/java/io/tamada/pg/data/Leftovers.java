@@ -1,7 +1,6 @@
 package io.tamada.pg.data;
 
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.FileId;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.ServerIdentity;
@@ -15,52 +14,43 @@ import org.jspecify.annotations.Nullable;
 
 /// Makes room for a requested copy. Files that the member's data does not link to may be anyone's,
 /// so they are moved aside and not deleted.
-public final class Leftovers {
+record Leftovers(DataDirectory data, Intent intent) {
 
-    private Leftovers() {}
-
-    /// @param directories the WAL and tablespace directories that must be empty
+    /// @param covered whether a record covers the content of the data directory
     /// @return the directories to which files were moved
-    public static List<Path> moveAside(
-            PostgresInstance instance, List<Path> directories, Intent intent) throws IOException {
-        String obstacle = obstacle(instance, directories, intent);
-        if (obstacle != null) {
-            throw new IOException(obstacle);
-        }
+    List<String> moveAside(List<Path> directories, boolean covered) throws IOException {
         List<Path> kept = new ArrayList<>();
         for (Path directory : directories) {
-            List<Path> entries = inTheWay(directory, intent);
+            List<Path> entries = inTheWay(directory);
             if (!entries.isEmpty()) {
-                kept.add(DataRemoval.keep(directory, entries, asideName(instance, directory)));
+                kept.add(DataRemoval.keep(directory, entries, asideName(directory)));
             }
         }
-        List<Path> foreign = instance.data.hasData() ? List.of() : instance.data.foreignEntries();
+        List<Path> foreign = data.hasData() ? List.of() : data.foreignEntries();
         // Without any trace of PostgreSQL, data_dir is probably wrong.
-        if (!foreign.isEmpty() && instance.data.hasRemains() && !instance.intents.kind().fills()) {
-            kept.add(DataRemoval.keep(instance.data.root(), foreign, instance.data.root()));
+        if (!foreign.isEmpty() && data.hasRemains() && !covered) {
+            kept.add(DataRemoval.keep(data.root(), foreign, data.root()));
         }
-        return kept;
+        return kept.stream().map(Path::toString).toList();
     }
 
     /// Returns why a directory cannot be emptied; null if all can. Changes nothing.
-    public static @Nullable String obstacle(
-            PostgresInstance instance, List<Path> directories, Intent intent) throws IOException {
+    @Nullable String obstacle(List<Path> directories) throws IOException {
         for (Path directory : directories) {
-            if (inTheWay(directory, intent).isEmpty()) {
+            if (inTheWay(directory).isEmpty()) {
                 continue;
             }
             Path real = directory.toRealPath();
-            Path root = instance.data.root();
+            Path root = data.root();
             if ((Files.exists(root) ? root.toRealPath() : root).startsWith(real)) {
                 return directory
                         + " contains the data directory, and must be empty: choose another location";
             }
-            if (!Files.isWritable(directory)
-                    || !hasWritableParent(asideName(instance, directory))) {
+            if (!Files.isWritable(directory) || !hasWritableParent(asideName(directory))) {
                 return directory
                         + " must be empty, and its files cannot be moved aside: make it and its parent writable, or empty it";
             }
-            OsProcess user = user(instance, directory);
+            OsProcess user = user(directory);
             if (user != null) {
                 return directory + " is in use by the server with PID " + user.pid();
             }
@@ -70,8 +60,8 @@ public final class Leftovers {
 
     /// The parent of a volume's mount point is usually not writable. Its files then go next to the
     /// data directory.
-    private static Path asideName(PostgresInstance instance, Path directory) {
-        Path root = instance.data.root();
+    private Path asideName(Path directory) {
+        Path root = data.root();
         return hasWritableParent(directory)
                 ? directory
                 : root.resolveSibling(root.getFileName() + "." + directory.getFileName());
@@ -82,7 +72,7 @@ public final class Leftovers {
         return parent != null && Files.isWritable(parent);
     }
 
-    private static List<Path> inTheWay(Path directory, Intent intent) throws IOException {
+    private List<Path> inTheWay(Path directory) throws IOException {
         return intent.walDirectories().contains(directory)
                 ? List.of()
                 : DataDirectory.entries(directory).stream()
@@ -92,10 +82,9 @@ public final class Leftovers {
 
     /// Finds another server that uses the directory. The source of the copy may run on the same
     /// host, with the same tablespace locations.
-    private static @Nullable OsProcess user(PostgresInstance instance, Path directory)
-            throws IOException {
+    private @Nullable OsProcess user(Path directory) throws IOException {
         FileId id = FileId.of(directory);
-        FileId own = FileId.of(instance.data.root());
+        FileId own = FileId.of(data.root());
         for (OsProcess process : OsProcess.named(ServerIdentity.PROGRAMS)) {
             if (id != null
                     && !ServerIdentity.isChild(process)
@@ -112,9 +101,9 @@ public final class Leftovers {
         if (FileId.of(server.directory()) == null) {
             return false;
         }
-        DataDirectory data = new DataDirectory(server.directory());
-        List<Path> places = new ArrayList<>(List.of(data.root(), data.walDirectory()));
-        places.addAll(DataDirectory.entries(data.file("pg_tblspc")));
+        DataDirectory theirs = new DataDirectory(server.directory());
+        List<Path> places = new ArrayList<>(List.of(theirs.root(), theirs.walDirectory()));
+        places.addAll(DataDirectory.entries(theirs.file("pg_tblspc")));
         return places.stream().anyMatch(place -> directory.equals(FileId.of(place)));
     }
 }

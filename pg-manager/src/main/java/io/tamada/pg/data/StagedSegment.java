@@ -23,9 +23,9 @@ public final class StagedSegment {
         Path staged = SideFile.STAGED_SEGMENT.of(wal);
         content.write(staged);
         WalQueue queue = new WalQueue(wal);
- Files.write(queue.statuses().resolve(name + ".done"), new byte[0]);
- Files.deleteIfExists(queue.ready(name));
- DurableFiles.sync(queue.statuses());
+        Files.write(queue.statuses().resolve(name + ".done"), new byte[0]);
+        Files.deleteIfExists(queue.ready(name));
+        DurableFiles.sync(queue.statuses());
         DurableFiles.move(staged, wal.resolve(name));
     }
 }

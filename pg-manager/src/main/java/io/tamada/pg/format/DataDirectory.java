@@ -4,25 +4,18 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.sql.PgVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,12 +26,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A PostgreSQL data directory.
+/// Reads a PostgreSQL data directory, and changes nothing in it.
 public final class DataDirectory {
 
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
-    private static final String UNFINISHED = "backup_manifest.tmp";
+    /// The manifest of a base backup, until `pg_basebackup` has finished.
+    public static final String UNFINISHED = "backup_manifest.tmp";
 
     /// The files in which PostgreSQL and its tools describe one run of a server, one backup or one
     /// recovery.
@@ -60,10 +54,6 @@ public final class DataDirectory {
                     "pg_upgrade_output.d");
 
     private static final Set<String> DIRECTORIES = Set.of("base", "global", "log");
-
-    /// The widest permissions that PostgreSQL accepts.
-    private static final Set<PosixFilePermission> ALLOWED =
-            PosixFilePermissions.fromString("rwxr-x---");
 
     private final Path root;
 
@@ -93,31 +83,10 @@ public final class DataDirectory {
         }
     }
 
-    /// An action on a file.
-    public interface Visitor {
-        void visit(Path entry) throws IOException;
-    }
-
-    /// Visits the [#entries] without holding them in memory: a database may have millions of files.
-    public static void each(Path directory, Visitor visitor) throws IOException {
-        if (Files.notExists(directory)) {
-            return;
-        }
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-            for (Path entry : entries) {
-                if (!entry.endsWith("lost+found")) {
-                    visitor.visit(entry);
-                }
-            }
-        } catch (DirectoryIteratorException e) {
-            throw new IOException("could not list " + directory, e);
-        }
-    }
-
     /// Returns the matching names of the [#entries], which take much less memory than their paths.
     public static List<String> names(Path directory, Predicate<String> wanted) throws IOException {
         List<String> names = new ArrayList<>();
-        each(
+        FileTrees.each(
                 directory,
                 entry -> {
                     String name = String.valueOf(entry.getFileName());
@@ -137,6 +106,11 @@ public final class DataDirectory {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(entry -> !entry.endsWith("lost+found")).toList();
         }
+    }
+
+    /// Returns the message for a path that leads to a file, or nowhere.
+    public String notADirectory() {
+        return root + " is not a directory: set postgresql.data_dir to another path";
     }
 
     /// Returns why a non-empty directory contains no cluster that could be started.
@@ -173,39 +147,6 @@ public final class DataDirectory {
     /// treated as a normal cluster.
     private boolean isUnfinishedCopy() {
         return Files.exists(file(UNFINISHED)) && !Files.exists(file("postmaster.opts"));
-    }
-
-    /// Marks the copy as complete after a custom method has succeeded, even if it copied a
-    /// temporary manifest.
-    public void finished() throws IOException {
-        Files.deleteIfExists(file(UNFINISHED));
-    }
-
-    /// Returns null if the directory may be populated, otherwise the reason.
-    public @Nullable String foreignContent() {
-        if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
-            return null;
-        }
-        if (!Files.isDirectory(root)) {
-            return root + " is not a directory: set postgresql.data_dir to another path";
-        }
-        try {
-            return foreignEntries().stream()
-                    .findFirst()
-                    .map(Path::getFileName)
-                    .map(name ->
-                            root
-                                    + " contains files that do not belong to PostgreSQL, such as "
-                                    + name
-                                    + ": set postgresql.data_dir to another path, or move the files away")
-                    .orElse(null);
-        } catch (IOException e) {
-            return "could not read data directory "
-                    + root
-                    + " ("
-                    + Errors.text(e)
-                    + "): make the agent's user its owner";
-        }
     }
 
     /// Returns the entries that neither PostgreSQL nor the agent creates. A directory with such
@@ -320,17 +261,6 @@ public final class DataDirectory {
         return new TimelineHistory(switches);
     }
 
-    /// Removes permissions that would prevent the server from starting; a custom method may have
-    /// set them. Group read access is allowed.
-    public void closeToOthers() throws IOException {
-        Set<PosixFilePermission> now = Files.getPosixFilePermissions(root);
-        if (!ALLOWED.containsAll(now)) {
-            Set<PosixFilePermission> narrowed = EnumSet.copyOf(now);
-            narrowed.retainAll(PosixFilePermissions.fromString("rwx------"));
-            Files.setPosixFilePermissions(root, narrowed);
-        }
-    }
-
     /// Where `pg_wal` and the links in `pg_tblspc` point, by their paths in the data directory.
     public Map<String, Path> links() throws IOException {
         List<Path> candidates = new ArrayList<>(List.of(file("pg_wal"), file("pg_xlog")));
@@ -344,16 +274,6 @@ public final class DataDirectory {
             }
         }
         return links;
-    }
-
-    /// Flushes the data with its WAL and tablespaces, after another program has written it.
-    public void sync() throws IOException, InterruptedException {
-        DurableFiles.syncTree(root);
-        for (Path target : links().values()) {
-            if (Files.isDirectory(target)) {
-                DurableFiles.syncTree(target);
-            }
-        }
     }
 
     /// Reads the system identifier, the first field of the control file in every version. Returns

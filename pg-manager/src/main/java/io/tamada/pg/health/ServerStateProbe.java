@@ -13,8 +13,6 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.SyncSetting;
 import io.tamada.pg.config.file.RestoreGate;
-import io.tamada.pg.data.DataReplacement;
-import io.tamada.pg.data.StartObstacles;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
@@ -206,23 +204,9 @@ public final class ServerStateProbe {
         if (fault != null) {
             return new LocalPostgres.NoData(fault);
         }
-        try {
-            if (!instance.data.hasData() || instance.intents.kind().fills()) {
-                memory.creation.seenEmpty();
-                return new LocalPostgres.NoData(DataReplacement.obstacle(instance));
-            }
-            String unfinished = StartObstacles.unfinishedMethod(instance);
-            if (unfinished != null) {
-                memory.creation.seenEmpty();
-                return new LocalPostgres.NoData(unfinished);
-            }
-        } catch (IOException e) {
-            return new LocalPostgres.NoData(
-                    "could not read data directory "
-                            + instance.data.root()
-                            + " ("
-                            + Errors.text(e)
-                            + "): make the agent's user its owner");
+        LocalPostgres absent = instance.store.absence();
+        if (absent != null) {
+            return absent;
         }
 
         return new LocalPostgres.Stopped(

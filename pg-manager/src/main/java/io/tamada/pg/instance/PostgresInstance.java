@@ -3,14 +3,14 @@ package io.tamada.pg.instance;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.config.file.AutoConf;
 import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.data.IntentFile;
+import io.tamada.pg.data.DataCreation;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.DataWriters;
-import io.tamada.pg.os.Mounts;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.OrphanedProcesses;
@@ -20,8 +20,6 @@ import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.timeline.OwnWal;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +36,7 @@ public final class PostgresInstance {
     public final ControlFile control;
     public final Postmaster postmaster;
     public final ConfigFiles files;
-    public final IntentFile intents;
+    public final DataStore store;
     public final AutoConf autoConf;
     public final Programs programs;
     public final Logins logins;
@@ -57,7 +55,16 @@ public final class PostgresInstance {
             CommandRunner runner,
             Actions actions,
             KeptSession sql) {
-        this(current, runner, actions, sql, null);
+        this(current, runner, actions, sql, new DataCreation());
+    }
+
+    public PostgresInstance(
+            Supplier<ServerSettings> current,
+            CommandRunner runner,
+            Actions actions,
+            KeptSession sql,
+            DataCreation creation) {
+        this(current, runner, actions, sql, creation, null);
     }
 
     /// Returns an instance apart from the manager's, without a persistent session.
@@ -73,7 +80,8 @@ public final class PostgresInstance {
 
     /// Returns the same server with other settings.
     public PostgresInstance with(ServerSettings changed) {
-        return new PostgresInstance(() -> changed, runner, actions, sql, postmaster);
+        return new PostgresInstance(
+                () -> changed, runner, actions, sql, new DataCreation(), postmaster);
     }
 
     /// Returns the same components, after the current settings have become these.
@@ -91,7 +99,7 @@ public final class PostgresInstance {
         control = same.control;
         postmaster = same.postmaster;
         files = same.files;
-        intents = same.intents;
+        store = same.store;
         autoConf = same.autoConf;
         programs = same.programs;
         logins = same.logins;
@@ -108,6 +116,7 @@ public final class PostgresInstance {
             CommandRunner runner,
             Actions actions,
             KeptSession sql,
+            DataCreation creation,
             @Nullable Postmaster earlier) {
         this.sql = sql;
         this.actions = actions;
@@ -119,41 +128,14 @@ public final class PostgresInstance {
         control = new ControlFile(data, binaries, runner);
         postmaster = earlier != null ? earlier : new Postmaster(data, binaries);
         files = new ConfigFiles(current, data);
-        intents = new IntentFile(data, current);
         autoConf = new AutoConf(data);
         programs = new Programs(data, binaries, runner);
+        store = new DataStore(current, programs, control, writers, actions, creation);
         logins = new Logins(current, data, postmaster, binaries, runner);
         sources = new SourceCheck(current, logins);
         checkpointer = new Checkpointer(data, postmaster, sql);
         ownWal = new OwnWal(data, control, postmaster, files);
         closed = new ClosedStandby(data, control, postmaster, sql);
         orphans = new OrphanedProcesses(data, binaries, writers, actions);
-    }
-
-    /// Returns null if the data directory is writable or can be created, otherwise the problem and
-    /// its remedy.
-    public @Nullable String unwritable() {
-        Path directory = data.root();
-        if (Files.exists(directory)) {
-            return Files.isWritable(directory) ? null : "data directory " + directory + notOurs();
-        }
-        Path parent = Mounts.nearestExisting(directory);
-        return Files.isWritable(parent)
-                ? null
-                : "cannot create data directory " + directory + ": " + parent + notOurs();
-    }
-
-    /// Returns why the data directory's content forbids populating it; null if it is a cluster or a
-    /// part of one, has only PostgreSQL's files, or was left by a recorded clone or bootstrap.
-    public @Nullable String foreignContent() {
-        return data.hasData() || data.hasRemains() || intents.kind().fills()
-                ? null
-                : data.foreignContent();
-    }
-
-    private static String notOurs() {
-        return " is not writable for user "
-                + System.getProperty("user.name")
-                + ": change its owner";
     }
 }

@@ -2,7 +2,6 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.archive.Archive;
-import io.tamada.pg.data.StartObstacles;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.os.Command;
@@ -28,7 +27,7 @@ public final class CrashRecovery {
             throws InterruptedException {
         String obstacle = instance.programs.obstacle();
         if (obstacle == null) {
-            obstacle = StartObstacles.inconsistent(instance);
+            obstacle = instance.store.state().startObstacle();
         }
         if (obstacle == null && instance.postmaster.find() != null) {
             obstacle = "a server is running on " + instance.data.root();
@@ -43,7 +42,7 @@ public final class CrashRecovery {
 
         new LockFiles(instance.data, instance.postmaster).releaseData();
         try {
-            instance.data.closeToOthers();
+            instance.store.closeToOthers();
 
             instance.files.writeRecoveryMarks(null, false, instance.programs.version());
             List<String> argv =

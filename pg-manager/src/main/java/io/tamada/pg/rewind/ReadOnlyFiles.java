@@ -2,6 +2,7 @@ package io.tamada.pg.rewind;
 
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -59,7 +60,7 @@ final class ReadOnlyFiles implements AutoCloseable {
                             + " the data directory, or make the agent's user its owner");
         }
         if (Files.isDirectory(path)) {
-            DataDirectory.each(path, this::makeWritable);
+            FileTrees.each(path, this::makeWritable);
         }
     }
 

@@ -10,12 +10,8 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.archive.Archive;
-import io.tamada.pg.data.DataRemoval;
-import io.tamada.pg.data.Intent;
 import io.tamada.pg.data.RewoundWal;
-import io.tamada.pg.data.StartObstacles;
 import io.tamada.pg.format.ServerMessages;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.instance.PostgresInstance;
@@ -30,7 +26,6 @@ import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.task.ServerStop;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,7 +88,7 @@ public final class Rewind {
         if (left != null) {
             return new TaskResult.Failed(left, true);
         }
-        String inconsistent = StartObstacles.inconsistent(instance);
+        String inconsistent = instance.store.state().startObstacle();
         if (inconsistent != null) {
             return new TaskResult.Failed(inconsistent, false);
         }
@@ -146,9 +141,7 @@ public final class Rewind {
             boolean restoresItself = restoresItself(instance);
             Map<Timeline, Lsn> former = ownTimelines(instance);
             readOnly.makeWritable();
-            instance.intents.write(
-                    Intent.of(
-                            Intent.Kind.REWIND, instance.programs.version().majorText(), Map.of()));
+            instance.store.beginRewind();
             RemovedWal removed =
                     new RemovedWal(
                             instance,
@@ -326,12 +319,6 @@ public final class Rewind {
             @Nullable String lost,
             TaskProgress progress)
             throws IOException, InterruptedException {
-        if (!instance.data.version().atLeast(110_000)) {
-            // Before PostgreSQL 11, pg_rewind copies the source's slots, which would retain WAL
-            // forever.
-            DataRemoval.deleteContent(instance.data.file("pg_replslot"));
-            DurableFiles.sync(instance.data.file("pg_replslot"));
-        }
         finish(instance, former);
         memory.role.hasStandbyData();
         memory.run.dataReplaced();
@@ -344,13 +331,10 @@ public final class Rewind {
             throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                RewoundWal.erase(instance.data, instance.control, instance.actions, former);
+                instance.store.tidyRewound(former);
                 instance.files.restoreBackups();
                 instance.files.markStandby(instance.programs.version());
-                Files.deleteIfExists(instance.data.file("promote"));
-                // pg_rewind has flushed everything else.
-                DurableFiles.sync(instance.data.root());
-                instance.intents.delete();
+                instance.store.commitRewind();
                 return;
             } catch (IOException e) {
                 if (attempt == FINISH_ATTEMPTS) {
@@ -372,10 +356,9 @@ public final class Rewind {
             PostgresInstance instance, ServerAddress address, CommandResult result)
             throws IOException, InterruptedException {
         String problem = result.problem("pg_rewind");
-        if (instance.intents.kind() == Intent.Kind.REWIND) {
+        if (!instance.store.abandonRewind()) {
             return new TaskResult.Failed(problem, false);
         }
-        instance.intents.delete();
         if (result.isInconclusive()) {
             return new TaskResult.Failed(problem, true);
         }

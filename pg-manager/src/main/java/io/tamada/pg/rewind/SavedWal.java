@@ -2,10 +2,11 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
-import io.tamada.pg.data.DataRemoval;
+import io.tamada.pg.action.Action;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.os.OwnUser;
 import java.io.IOException;
@@ -81,7 +82,7 @@ final class SavedWal {
             makeRoom(bytes);
         }
         for (Path left : find(INCOMPLETE)) {
-            DataRemoval.deleteTree(left);
+            FileTrees.delete(left);
         }
         List<String> problems = new ArrayList<>();
         for (Path place : byPreference()) {
@@ -113,7 +114,7 @@ final class SavedWal {
             for (Path file : files) {
                 Files.copy(file, copy(file, work));
             }
-            DataDirectory.each(
+            FileTrees.each(
                     work, file -> Files.setPosixFilePermissions(file, DurableFiles.OWNER_ONLY));
             DurableFiles.syncTree(work);
             if (!Files.exists(directory)) {
@@ -127,7 +128,7 @@ final class SavedWal {
                 }
             }
         } finally {
-            DataRemoval.deleteTree(work);
+            FileTrees.delete(work);
         }
     }
 
@@ -183,7 +184,10 @@ final class SavedWal {
                         System.Logger.Level.INFO,
                         "Deleting {0} to make room for newer WAL",
                         directory);
-                DataRemoval.deleteTree(directory);
+                instance.store.delete(
+                        Action.DELETE_UNCONFIRMED_WAL,
+                        "newer WAL needs the room",
+                        List.of(directory));
             }
         }
     }

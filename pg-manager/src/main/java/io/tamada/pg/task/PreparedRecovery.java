@@ -1,7 +1,7 @@
 package io.tamada.pg.task;
 
 import io.tamada.ha.model.Upstream;
-import io.tamada.pg.data.Intent;
+import io.tamada.pg.data.DataState;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.instance.PostgresInstance;
@@ -73,7 +73,7 @@ final class PreparedRecovery {
                         ? instance.data.hasRecoverySignal() && !instance.data.hasStandbySignal()
                         : instance.data.hasStandbySignal()
                                 && instance.files.recoverySetting("standby_mode").isEmpty();
-        if (!prepared || instance.intents.kind() == Intent.Kind.RECOVERY) {
+        if (!prepared || instance.store.state() instanceof DataState.Recovering) {
             return null;
         }
         for (String target : TARGETS) {

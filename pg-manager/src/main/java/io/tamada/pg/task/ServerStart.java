@@ -7,9 +7,6 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.Configuration;
-import io.tamada.pg.data.CopyMark;
-import io.tamada.pg.data.RewoundWal;
-import io.tamada.pg.data.StartObstacles;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.DetachedLauncher;
 import io.tamada.pg.os.OsProcess;
@@ -91,10 +88,10 @@ public final class ServerStart {
         instance.writers.forget();
         String obstacle = instance.programs.obstacle();
         if (obstacle == null) {
-            obstacle = instance.unwritable();
+            obstacle = instance.store.unwritable();
         }
         if (obstacle == null) {
-            obstacle = StartObstacles.inconsistent(instance);
+            obstacle = instance.store.state().startObstacle();
         }
         if (obstacle == null && instance.postmaster.isSingleUser()) {
             obstacle =
@@ -130,10 +127,7 @@ public final class ServerStart {
     private TaskResult attempt(PostgresInstance instance, Mode mode, Deadline by, long fence)
             throws InterruptedException {
         try {
-            if (!memory.creation.isBootstrapping()) {
-                instance.intents.delete();
-            }
-            instance.data.closeToOthers();
+            instance.store.beforeStart();
             ResentSegment.completeBeforeStart(instance.data);
             Parameters parameters = write(instance, mode);
             instance.logins.removeTemporaryRule();
@@ -176,8 +170,7 @@ public final class ServerStart {
             case Mode.Standby(Upstream upstream, boolean leading) -> {
                 ServerRole.Source source = new ServerRole.Source(upstream, leading);
                 archive.beforeStandbyStart();
-                new CopyMark(instance.data).keep();
-                RewoundWal.erase(instance.data, instance.control, instance.actions, Map.of());
+                instance.store.beforeStandbyStart();
                 if (instance.data.hasBackupLabel()
                         && RecoverySettings.readsArchive(
                                 instance.settings, memory.ordered.cluster())) {

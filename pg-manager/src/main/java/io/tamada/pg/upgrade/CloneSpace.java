@@ -1,6 +1,7 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.os.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,11 +35,10 @@ final class CloneSpace {
 
     private static long size(Path databases) throws IOException {
         AtomicLong bytes = new AtomicLong();
-        DataDirectory.each(
+        FileTrees.each(
                 databases,
                 database ->
-                        DataDirectory.each(
-                                database, file -> bytes.addAndGet(file.toFile().length())));
+                        FileTrees.each(database, file -> bytes.addAndGet(file.toFile().length())));
         return bytes.get();
     }
 }

@@ -14,8 +14,7 @@ import io.tamada.ha.upgrade.UpgradeRecord.Checkpoint;
 import io.tamada.ha.upgrade.UpgradeRecord.Phase;
 import io.tamada.ha.upgrade.UpgradeRecord.Plan;
 import io.tamada.ha.upgrade.UpgradeRecord.Programs;
-import io.tamada.pg.data.DataReplacement;
-import io.tamada.pg.data.Intent;
+import io.tamada.pg.data.DataState;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.instance.PostgresInstance;
@@ -137,7 +136,7 @@ public final class LocalUpgrade {
         LocalState.Work work = recorded == null ? null : recorded.summary();
         // Without an upgrade, unreadable data is a matter for the failover rules.
         SystemId id = inDcs || work != null ? new DataDirectory(root).systemId() : null;
-        if (id != null && !instance().intents.kind().fills()) {
+        if (id != null && !(instance().store.state() instanceof DataState.Filling)) {
             return LocalState.of(work, id);
         }
         return new LocalState(
@@ -161,7 +160,7 @@ public final class LocalUpgrade {
         WorkFile work = workFor(record.plan());
         Volume data = work.data();
         List<Path> places = new ArrayList<>();
-        if (instance().intents.kind() == Intent.Kind.NONE) {
+        if (!instance().store.state().isUnfinished()) {
             places.add(root);
         }
         if (!work.summary().hasConsumedOldData()) {
@@ -292,7 +291,7 @@ public final class LocalUpgrade {
         PostgresInstance instance = instance();
         ControlData control =
                 work.oldId().equals(instance.data.systemId())
-                                && instance.intents.kind() == Intent.Kind.NONE
+                                && !instance.store.state().isUnfinished()
                         ? instance.control.read(Binaries.QUICK)
                         : null;
         return control != null && control.state() == clean
@@ -479,7 +478,7 @@ public final class LocalUpgrade {
         // What is set aside is deleted later, so it must be known to be the cluster's.
         String unknown =
                 new DataDirectory(root).systemId() == null
-                        ? DataReplacement.obstacle(instance)
+                        ? instance.store.replacementObstacle()
                         : null;
         if (unknown != null) {
             throw new IOException(unknown);

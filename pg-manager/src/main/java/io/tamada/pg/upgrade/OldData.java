@@ -1,7 +1,7 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.os.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -23,7 +23,7 @@ record OldData(WorkFile work) {
     /// table files, which would outlive a `DROP TABLE`.
     void free() throws IOException {
         saveUnarchived();
-        DataDirectory.each(wal(), Trees::delete);
+        FileTrees.each(wal(), Trees::delete);
         unlinkShared(work.data().old().resolve("base"));
         for (Volume tablespace : work.tablespaces()) {
             unlinkShared(tablespace.old());

@@ -3,7 +3,6 @@ package io.tamada.pg.upgrade;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.upgrade.Stage;
 import io.tamada.ha.upgrade.UpgradeRecord;
-import io.tamada.pg.data.Intent;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.RuntimeFiles;
@@ -100,13 +99,8 @@ final class Swap {
             throws IOException {
         ChosenPrograms.write(data, programs, work.to().version(), cluster);
         Files.deleteIfExists(RuntimeFiles.server(instance.data.root()));
-        instance.intents.delete();
-        if (instance.data.isEmpty() && !work.links().isEmpty()) {
-            // The clone keeps the WAL and the tablespaces where they were.
-            instance.intents.write(
-                    Intent.of(
-                            Intent.Kind.NONE, Integer.toString(programs.version()), work.links()));
-        }
+        // A clone keeps the WAL and the tablespaces where they were.
+        instance.store.keepOnlyLinks(Integer.toString(programs.version()), work.links());
     }
 
     /// Returns to the old version. Upgraded data on which a server has run is kept. If it shares

@@ -8,6 +8,7 @@ import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.bootstrap.BackupLayout;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,11 @@ class DataReplacementTest {
                         ConfigDocument.EMPTY));
     }
 
+    private IntentFile intents() {
+        ServerSettings settings = site().settings;
+        return new IntentFile(site().data, () -> settings);
+    }
+
     private Path file(String name) throws IOException {
         Path file = folder.resolve(name);
         Files.createDirectories(file.getParent());
@@ -59,7 +65,7 @@ class DataReplacementTest {
     }
 
     private DataReplacement start(Intent.Kind kind, String... wal) throws Exception {
-        DataReplacement replacement = DataReplacement.of(site(), kind);
+        DataReplacement replacement = site().store.plan(kind);
         replacement.start(Stream.of(wal).map(folder::resolve).toList(), List.of(), "of a test");
         return replacement;
     }
@@ -68,10 +74,10 @@ class DataReplacementTest {
     void leftoversWithoutARecordAreLeftAlone() throws IOException {
         file("volume/data/PG_VERSION");
         file("volume/data/base/1/1259");
-        assertThat(DataReplacement.obstacle(site()))
+        assertThat(site().store.replacementObstacle())
                 .contains("no global/pg_control", "not changed");
         file("volume/data/global/pg_control.old");
-        assertThat(DataReplacement.obstacle(site())).contains("pg_upgrade --link");
+        assertThat(site().store.replacementObstacle()).contains("pg_upgrade --link");
     }
 
     @Test
@@ -84,7 +90,7 @@ class DataReplacementTest {
         file("volume/data/global/pg_control");
         link("pg_tblspc/16384", "source-space");
 
-        assertThat(DataReplacement.obstacle(site())).isNull();
+        assertThat(site().store.replacementObstacle()).isNull();
         start(Intent.Kind.CLONE);
 
         assertThat(site().data.isEmpty()).isTrue();
@@ -97,10 +103,10 @@ class DataReplacementTest {
     void aRecordCoversTheFilesThatAMethodHasLeft() throws Exception {
         start(Intent.Kind.CLONE);
         file("volume/data/backup.manifest");
-        assertThat(DataReplacement.obstacle(site())).isNull();
+        assertThat(site().store.replacementObstacle()).isNull();
 
-        site().intents.delete();
-        assertThat(DataReplacement.obstacle(site())).contains("backup.manifest");
+        intents().delete();
+        assertThat(site().store.replacementObstacle()).contains("backup.manifest");
     }
 
     @Test
@@ -112,7 +118,7 @@ class DataReplacementTest {
                 file("volume/data/postmaster.opts"),
                 FileTime.from(recorded.toInstant().plusSeconds(1)));
 
-        assertThat(DataReplacement.obstacle(site())).contains("It was not changed");
+        assertThat(site().store.replacementObstacle()).contains("It was not changed");
     }
 
     @Test
@@ -122,7 +128,7 @@ class DataReplacementTest {
         Files.move(root, folder.resolve("before"));
         file("volume/data/PG_VERSION");
 
-        assertThat(DataReplacement.obstacle(site())).contains("It was not changed");
+        assertThat(site().store.replacementObstacle()).contains("It was not changed");
     }
 
     @Test
@@ -135,7 +141,7 @@ class DataReplacementTest {
                 FileTime.from(Files.getLastModifiedTime(control).toInstant().plusSeconds(1)));
         Files.move(folder.resolve("before"), folder.resolve("volume/data"));
 
-        assertThat(DataReplacement.obstacle(site())).contains("will not be overwritten");
+        assertThat(site().store.replacementObstacle()).contains("will not be overwritten");
     }
 
     @Test
@@ -143,7 +149,7 @@ class DataReplacementTest {
         start(Intent.Kind.CLONE).abandon("it failed");
         file("volume/data/PG_VERSION");
 
-        assertThat(DataReplacement.obstacle(site())).contains("It was not changed");
+        assertThat(site().store.replacementObstacle()).contains("It was not changed");
     }
 
     @Test
@@ -156,7 +162,7 @@ class DataReplacementTest {
         Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("r-x------"));
         try {
             start(Intent.Kind.CLONE);
-            assertThat(site().intents.kind()).isEqualTo(Intent.Kind.CLONE);
+            assertThat(site().store.state()).isEqualTo(new DataState.Filling(false));
         } finally {
             Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("rwx------"));
         }
@@ -168,7 +174,7 @@ class DataReplacementTest {
         Path ours = file("space/PG_15_202209061/5/16385");
         Path upgraded = file("space/PG_17_202406281/5/16385");
         link("pg_tblspc/16384", "space");
-        Intent intent = DataReplacement.of(site(), Intent.Kind.CLONE).intent();
+        Intent intent = site().store.plan(Intent.Kind.CLONE).intent();
         BackupLayout layout = new BackupLayout(null, List.of(folder.resolve("space")), List.of());
         assertThat(layout.obstacle(site().data.root(), intent)).contains("PG_17_202406281");
 
@@ -201,7 +207,7 @@ class DataReplacementTest {
 
         DataReplacement again = start(Intent.Kind.CLONE);
         Path segment = file("volume/data/pg_wal/archive_status/new");
-        again.restoreWalLink();
+        site().store.restoreWalLink(again);
 
         assertThat(old).doesNotExist();
         assertThat(segment.toRealPath())
@@ -237,7 +243,7 @@ class DataReplacementTest {
             link("pg_tblspc/16384", "space");
 
             DataRemoval.moveAside(site().data, intent);
-            site().intents.delete();
+            intents().delete();
 
             assertThat(site().data.root()).doesNotExist();
             assertThat(folder.resolve("wal")).isEmptyDirectory();
@@ -267,7 +273,7 @@ class DataReplacementTest {
         List<String> warnings = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger(IntentFile.class.getName());
         log.setFilter(line -> !warnings.add(line.getMessage()));
-        IntentFile intents = site().intents;
+        IntentFile intents = intents();
         intents.write(Intent.of(Intent.Kind.CLONE, "15", Map.of()));
         Path record = folder.resolve("volume/data.intent");
         Path copy = Files.move(record, folder.resolve("copy"));

@@ -2,6 +2,7 @@ package io.tamada.pg.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.pg.os.FileTrees;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ class ManyFilesTest {
         private Deletion() {}
 
         public static void main(String[] arguments) throws IOException {
-            DataRemoval.deleteTree(Path.of(arguments[0]));
+            FileTrees.delete(Path.of(arguments[0]));
         }
     }
 

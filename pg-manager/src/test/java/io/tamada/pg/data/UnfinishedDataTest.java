@@ -88,7 +88,7 @@ class UnfinishedDataTest {
         Files.writeString(data.file("backup_label"), "START WAL LOCATION: 0/2000028");
         Files.writeString(data.file("backup_manifest.tmp"), "{}");
         assertThat(data.hasData()).isFalse();
-        assertThat(data.foreignContent()).isNull();
+        assertThat(data.foreignEntries()).isEmpty();
 
         Files.writeString(data.file("postmaster.opts"), "postgres");
         assertThat(data.hasData()).as("a server has started from it").isTrue();

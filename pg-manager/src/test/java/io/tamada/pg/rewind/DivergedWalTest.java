@@ -14,13 +14,13 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.pg.TestServer;
-import io.tamada.pg.data.DataRemoval;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.guard.Leases;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
+import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.server.ServerAlarms;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -158,7 +158,7 @@ class DivergedWalTest {
         one.restartAgent();
         one.await("the alarm", _ -> !alarms().isEmpty());
         assertThat(alarms().getFirst().message()).contains(directory.toString());
-        DataRemoval.deleteTree(directory);
+        FileTrees.delete(directory);
         one.await("the end of the alarm", _ -> alarms().isEmpty());
     }
 
@@ -230,7 +230,7 @@ class DivergedWalTest {
         assertThat(place.resolve(earlier.getFirst())).doesNotExist();
         for (String name : earlier.subList(1, earlier.size())) {
             assertThat(place.resolve(name)).exists();
-            DataRemoval.deleteTree(place.resolve(name));
+            FileTrees.delete(place.resolve(name));
         }
         assertRowIsSaved(".unconfirmed");
     }

@@ -174,12 +174,12 @@ class KeptDataTest extends ServerFixture {
     }
 
     @Test
-    void aBackupRestoredOverAnInterruptedCloneIsNotBootstrappedOver() throws IOException {
+    void aBackupRestoredOverAnInterruptedCloneIsNotBootstrappedOver() throws Exception {
         TestServer primary = server("one");
         TestServer restored = server("two");
         primary.bootstrap();
         restored.succeed(new PostgresTask.Clone(primary.upstream(), false));
-        restored.site().intents.write(Intent.of(Intent.Kind.CLONE, "15", Map.of()));
+        restored.site().store.plan(Intent.Kind.CLONE).startInPlace();
 
         assertThat(restored.run(new PostgresTask.Initialize()))
                 .isInstanceOf(TaskResult.Failed.class);

@@ -1,0 +1,109 @@
+package io.tamada.pg.data;
+
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.settings.ServerSettings;
+import java.io.IOException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a data directory holds, judged by its files and by the agent's record of the last
+/// operation. Only [DataStore] changes it.
+public sealed interface DataState {
+
+    /// It is empty or missing.
+    record Empty() implements DataState {}
+
+    /// It cannot be listed.
+    record Unreadable(String problem) implements DataState {}
+
+    /// It has other files and no trace of a cluster, so `data_dir` is probably wrong. It is never
+    /// replaced.
+    record Foreign(String problem) implements DataState {}
+
+    /// It has a part of a cluster that no record explains. It is replaced only on request.
+    record Remains(String problem) implements DataState {}
+
+    /// A clone or a bootstrap has not finished writing it. The content is the agent's to delete.
+    record Filling(boolean byBootstrap) implements DataState {}
+
+    /// It has a cluster that a killed method may have written, although no record covers it. The
+    /// data may also be valuable, so it is neither started nor deleted.
+    record Doubtful(String problem) implements DataState {}
+
+    /// A bootstrap has written it; the recovery and `post_bootstrap` have not finished.
+    ///
+    /// @param timeline that of the data before the recovery
+    record Recovering(int timeline) implements DataState {}
+
+    /// `pg_rewind` has changed it, and has not finished.
+    record HalfRewound() implements DataState {}
+
+    /// It has a cluster that can be started.
+    record Whole() implements DataState {}
+
+    static DataState read(ServerSettings settings) {
+        DataDirectory data = new DataDirectory(settings.dataDir);
+        IntentFile intents = new IntentFile(data, () -> settings);
+        Intent intent = intents.read();
+        if (intent == null) {
+            return byFiles(data, intents);
+        }
+        return switch (intent.kind()) {
+            case NONE -> byFiles(data, intents);
+            case CLONE -> new Filling(false);
+            case BOOTSTRAP -> new Filling(true);
+            case RECOVERY -> new Recovering(intent.timeline());
+            case REWIND -> new HalfRewound();
+        };
+    }
+
+    private static DataState byFiles(DataDirectory data, IntentFile intents) {
+        if (data.hasData()) {
+            Path note = intents.unfinishedMethod();
+            return note == null
+                    ? new Whole()
+                    : new Doubtful(
+                            "%s may hold the result of a replica or bootstrap method that did not finish (one that mounts a volume needs mounts_data): reinitialize this member, or delete %s if the data is complete"
+                                    .formatted(data.root(), note));
+        }
+        try {
+            if (data.isEmpty()) {
+                return new Empty();
+            }
+            List<Path> foreign = data.hasRemains() ? List.of() : data.foreignEntries();
+            return foreign.isEmpty()
+                    ? new Remains(data.incompleteness() + ". It was not changed")
+                    : new Foreign(
+                            "%s contains files that do not belong to PostgreSQL, such as %s: set postgresql.data_dir to another path, or move the files away"
+                                    .formatted(data.root(), foreign.getFirst().getFileName()));
+        } catch (NotDirectoryException _) {
+            return new Foreign(data.notADirectory());
+        } catch (IOException e) {
+            return new Unreadable(
+                    "could not read data directory %s (%s): make the agent's user its owner"
+                            .formatted(data.root(), Errors.text(e)));
+        }
+    }
+
+    /// Whether a recorded clone, bootstrap or rewind has not finished.
+    default boolean isUnfinished() {
+        return this instanceof Filling || this instanceof Recovering || this instanceof HalfRewound;
+    }
+
+    /// Returns why no server, crash recovery or rewind may run on it; null if nothing forbids that.
+    default @Nullable String startObstacle() {
+        String interrupted = "an interrupted %s has left the data inconsistent";
+        return switch (this) {
+            case Filling(boolean byBootstrap) ->
+                    interrupted.formatted(byBootstrap ? "bootstrap" : "clone");
+            case HalfRewound _ -> interrupted.formatted("rewind");
+            case Doubtful(String problem) -> problem;
+            case Remains(String problem) -> problem;
+            case Foreign(String problem) -> problem;
+            case Empty _, Unreadable _, Recovering _, Whole _ -> null;
+        };
+    }
+}

@@ -1,0 +1,499 @@
+package io.tamada.pg.data;
+
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.action.Action;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.os.CheckedDirectories;
+import io.tamada.pg.os.DataWriters;
+import io.tamada.pg.os.Job;
+import io.tamada.pg.os.Mounts;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.ServerSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The only class that changes the [DataState], and that deletes or moves data. It records each
+/// operation before its first change, and removes the record only when the result is on disk.
+/// Without a request, it deletes only what such a record covers.
+public final class DataStore {
+
+    /// The widest permissions that PostgreSQL accepts.
+    private static final Set<PosixFilePermission> ALLOWED =
+            PosixFilePermissions.fromString("rwxr-x---");
+
+    private final Supplier<ServerSettings> settings;
+    private final Programs programs;
+    private final ControlFile control;
+    private final DataWriters writers;
+    private final Actions actions;
+    private final DataCreation creation;
+    private final DataDirectory data;
+    private final IntentFile intents;
+    private final CopyMark mark;
+
+    /// @param settings returns the current settings, whose data directory never changes
+    public DataStore(
+            Supplier<ServerSettings> settings,
+            Programs programs,
+            ControlFile control,
+            DataWriters writers,
+            Actions actions,
+            DataCreation creation) {
+        this.settings = settings;
+        this.programs = programs;
+        this.control = control;
+        this.writers = writers;
+        this.actions = actions;
+        this.creation = creation;
+        data = new DataDirectory(settings.get().dataDir);
+        intents = new IntentFile(data, settings);
+        mark = new CopyMark(data);
+    }
+
+    // ---- reading
+
+    public DataState state() {
+        return DataState.read(settings.get());
+    }
+
+    /// Returns the directory, for reading.
+    public DataDirectory directory() {
+        return data;
+    }
+
+    /// Returns the result of a probe if there is no data to start; null if there is. Data that
+    /// appears after such a result is [not replaced][#hasAppeared].
+    public LocalPostgres.@Nullable NoData absence() {
+        DataState state = state();
+        if (data.hasData()
+                && !(state instanceof DataState.Filling || state instanceof DataState.Doubtful)) {
+            return null;
+        }
+        creation.seenEmpty();
+        return new LocalPostgres.NoData(
+                state instanceof DataState.Doubtful(String problem)
+                        ? problem
+                        : replacementObstacle(state));
+    }
+
+    /// Returns why the content must not be replaced without an operator's request; null if there is
+    /// none, or only what a recorded operation has left.
+    public @Nullable String replacementObstacle() {
+        return replacementObstacle(state());
+    }
+
+    private @Nullable String replacementObstacle(DataState state) {
+        return switch (state) {
+            case DataState.Empty _, DataState.Filling _ -> null;
+            case DataState.Unreadable(String problem) -> problem;
+            case DataState.Foreign(String problem) -> problem;
+            case DataState.Remains(String problem) -> problem;
+            case DataState.Doubtful _,
+                    DataState.Recovering _,
+                    DataState.HalfRewound _,
+                    DataState.Whole _ ->
+                    "data directory " + data.root() + " is not empty and will not be overwritten";
+        };
+    }
+
+    /// Returns why the directory cannot be filled even on request; null if it can.
+    public @Nullable String fillObstacle() {
+        String unwritable = unwritable();
+        if (unwritable != null) {
+            return unwritable;
+        }
+        return switch (state()) {
+            case DataState.Unreadable(String problem) -> problem;
+            case DataState.Foreign(String problem) -> problem;
+            case DataState.Empty _
+                    when Files.isSymbolicLink(data.root()) && !Files.exists(data.root()) ->
+                    data.notADirectory();
+            default -> null;
+        };
+    }
+
+    /// Returns null if the directory is writable or can be created, otherwise the problem and its
+    /// remedy.
+    public @Nullable String unwritable() {
+        Path existing = Mounts.nearestExisting(data.root());
+        if (Files.isWritable(existing)) {
+            return null;
+        }
+        return "%s is not writable for user %s: change its owner"
+                .formatted(
+                        Files.exists(data.root())
+                                ? "data directory " + data.root()
+                                : "cannot create data directory " + data.root() + ": " + existing,
+                        System.getProperty("user.name"));
+    }
+
+    /// Whether the data was cloned or restored, and has not caught up with a leader since.
+    public boolean isCopy() {
+        return mark.isSet();
+    }
+
+    // ---- running a server
+
+    /// Prepares the start of a server. What it changes is no leftover of an earlier operation.
+    public void beforeStart() throws IOException {
+        serverRuns();
+        closeToOthers();
+    }
+
+    /// Prepares, in addition, the start of a standby.
+    public void beforeStandbyStart() throws IOException, InterruptedException {
+        mark.keep();
+        RewoundWal.erase(data, control, actions, Map.of());
+    }
+
+    /// Removes permissions that would prevent the server from starting; a custom method may have
+    /// set them. Group read access is allowed.
+    public void closeToOthers() throws IOException {
+        Set<PosixFilePermission> now = Files.getPosixFilePermissions(data.root());
+        if (!ALLOWED.containsAll(now)) {
+            Set<PosixFilePermission> narrowed = EnumSet.copyOf(now);
+            narrowed.retainAll(PosixFilePermissions.fromString("rwx------"));
+            Files.setPosixFilePermissions(data.root(), narrowed);
+        }
+    }
+
+    /// Ends whatever is on record, because a server runs on the data as a member. An operation that
+    /// has begun since the caller saw that server keeps its record.
+    public void serverRuns() throws IOException {
+        if (!creation.isBootstrapping() && !creation.isFilling()) {
+            intents.delete();
+        }
+    }
+
+    /// Ends the doubt about a method's result, because a server has started on it.
+    public void serverStarted() throws IOException {
+        if (!creation.isFilling()) {
+            intents.methodEnded();
+        }
+    }
+
+    /// Ends [#isCopy].
+    ///
+    /// @param flush flushes the directory, for which the caller must not wait
+    public void caughtUp(Job flush) {
+        if (mark.clear()) {
+            flush.request(() -> DurableFiles.sync(data.root()));
+        }
+    }
+
+    // ---- filling the directory
+
+    /// The time in which the directory's content is not valid, and nothing else may write there.
+    public interface Filling extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    public Filling filling() {
+        creation.fillBegins();
+        return creation::fillEnds;
+    }
+
+    /// Plans the replacement of the directory's content. Changes nothing yet.
+    public DataReplacement plan(Intent.Kind kind) throws IOException, InterruptedException {
+        CheckedDirectories checked = new CheckedDirectories();
+        checked.add(List.of(data.root()));
+        return new DataReplacement(this, programs, writers, checked, intent(kind));
+    }
+
+    private Intent intent(Intent.Kind kind) throws IOException, InterruptedException {
+        Intent earlier = intents.read();
+        if (earlier != null && earlier.kind().fills()) {
+            return earlier.as(kind);
+        }
+        String version = programs.version().majorText();
+        if (data.isEmpty()) {
+            return Intent.of(kind, version, earlier == null ? Map.of() : earlier.links());
+        }
+        Intent old = Intent.of(kind, version, data.links());
+        return old.covering(old.walLinks(), old.tablespaceLinks())
+                .covering(List.of(), intents.legacyTablespaces());
+    }
+
+    /// Records that the directory is being filled.
+    void begin(Intent intent) throws IOException {
+        intents.write(intent);
+        intents.forgetLegacyTablespaces();
+    }
+
+    /// See [IntentFile#methodRuns].
+    void methodRuns(String place) throws IOException {
+        intents.methodRuns(place);
+    }
+
+    /// Deletes the content of the directory, and what the intent covers outside it.
+    void empty(Intent intent, CheckedDirectories checked, String why) throws IOException {
+        var _ =
+                actions.perform(
+                        Action.DELETE_DATA,
+                        why,
+                        () -> DataRemoval.delete(data, intent, checked, why));
+    }
+
+    /// Ends the record, except for where an empty directory is to have its WAL and tablespaces.
+    public void keepOnlyLinks(String version, Map<String, Path> links) throws IOException {
+        if (links.isEmpty() || !data.isEmpty()) {
+            intents.delete();
+        } else {
+            intents.write(Intent.of(Intent.Kind.NONE, version, links));
+        }
+    }
+
+    /// Removes from a backup or a copy what would keep it from starting, or would promote it.
+    public void tidyCopy() throws IOException {
+        closeToOthers();
+        Files.deleteIfExists(data.file("promote"));
+    }
+
+    // ---- a clone
+
+    /// Begins a clone that no operator has requested. An unfinished bootstrap makes way for it,
+    /// because another member has bootstrapped the cluster in the meantime.
+    ///
+    /// @param serverRuns whether a server runs on the directory
+    public void beforeClone(boolean serverRuns) throws IOException {
+        creation.forgetCreated();
+        if (state() instanceof DataState.Recovering && !serverRuns) {
+            setAside(intents.read(), "another member has bootstrapped the cluster");
+        }
+    }
+
+    /// Whether there is a cluster where a probe has found no data. Answers only once.
+    public boolean hasAppeared() {
+        return creation.takeSeenEmpty()
+                && data.hasData()
+                && !(state() instanceof DataState.Filling);
+    }
+
+    /// Returns why [#makeRoom] would fail; null if it would not. Changes nothing.
+    public @Nullable String roomObstacle(List<Path> directories, Intent intent) throws IOException {
+        return new Leftovers(data, intent).obstacle(directories);
+    }
+
+    /// Moves aside what would block a requested copy, and is not known to belong to the data.
+    ///
+    /// @param directories the WAL and tablespace directories that must be empty
+    /// @return the directories to which files were moved
+    public List<String> makeRoom(List<Path> directories, Intent intent) throws IOException {
+        String obstacle = roomObstacle(directories, intent);
+        if (obstacle != null) {
+            throw new IOException(obstacle);
+        }
+        boolean covered = state() instanceof DataState.Filling;
+        return actions.perform(
+                Action.SET_FILES_ASIDE,
+                "they are in the way of the requested copy, and may be anyone's",
+                () -> new Leftovers(data, intent).moveAside(directories, covered));
+    }
+
+    /// Accepts the copy of a method that has succeeded, even if it includes the temporary manifest
+    /// of an unfinished base backup.
+    public void acceptCopy() throws IOException {
+        Files.deleteIfExists(data.file(DataDirectory.UNFINISHED));
+    }
+
+    /// Moves the WAL to the volume that the replaced data used, unless the method has already done
+    /// so.
+    public void restoreWalLink(DataReplacement replacement) throws IOException {
+        Path target = replacement.intent().walLink();
+        Path wal = data.walDirectory();
+        if (target == null || Files.isSymbolicLink(wal) || !DataDirectory.isEmpty(target)) {
+            return;
+        }
+        if (Files.exists(wal)) {
+            DataRemoval.moveTree(wal, target);
+        }
+        Files.createSymbolicLink(wal, target);
+        DurableFiles.sync(data.root());
+    }
+
+    public void commitClone(DataReplacement replacement) throws IOException, InterruptedException {
+        Files.deleteIfExists(data.file("postmaster.pid"));
+        mark.set();
+        sync();
+        intents.delete();
+        creation.hasCreated(replacement.intent());
+    }
+
+    /// Flushes the data with its WAL and tablespaces, after another program has written it.
+    private void sync() throws IOException, InterruptedException {
+        DurableFiles.syncTree(data.root());
+        for (Path target : data.links().values()) {
+            if (Files.isDirectory(target)) {
+                DurableFiles.syncTree(target);
+            }
+        }
+    }
+
+    // ---- a bootstrap
+
+    /// Begins a bootstrap, or resumes one that is [DataState.Recovering].
+    ///
+    /// @return why it cannot; null if it has begun
+    public @Nullable String beginBootstrap() {
+        String obstacle = unwritable();
+        DataState state = state();
+        boolean resumes = state instanceof DataState.Recovering;
+        if (obstacle == null && !resumes) {
+            obstacle = bootstrapObstacle(state);
+        }
+        if (obstacle == null) {
+            creation.bootstrapBegins(resumes ? intents.read() : null);
+        }
+        return obstacle;
+    }
+
+    private @Nullable String bootstrapObstacle(DataState state) {
+        if (state instanceof DataState.Filling(boolean byBootstrap)
+                && !byBootstrap
+                && data.hasData()) {
+            return "data directory "
+                    + data.root()
+                    + " contains an interrupted clone or a restored backup: move the files away, or delete its .intent file to use the data";
+        }
+        String obstacle = replacementObstacle(state);
+        return obstacle != null ? obstacle : DataRemoval.tooManyFailures(data);
+    }
+
+    /// Keeps [#discardCreated] from touching the result of an earlier task.
+    public void forgetCreated() {
+        creation.forgetCreated();
+    }
+
+    /// Moves aside what an interrupted method has left if it may be complete, because there is no
+    /// leader to copy it from again.
+    public void spareInterrupted() throws IOException {
+        if (state() instanceof DataState.Filling && data.hasData()) {
+            setAside(
+                    intents.read(), "an interrupted bootstrap has left it, and it may be complete");
+        }
+    }
+
+    /// Call this when `initdb` or the method has ended, with any result.
+    public void afterBootstrapMethod(DataReplacement replacement) throws IOException {
+        if (!replacement.isDisplaced()) {
+            creation.hasCreated(replacement.intent());
+            if (data.isEmpty()) {
+                // The agent may stop before it discards the attempt.
+                replacement.abandon("the bootstrap has created nothing");
+            }
+        }
+    }
+
+    /// Makes the data [DataState.Recovering].
+    public void beginRecovery(DataReplacement replacement)
+            throws IOException, InterruptedException {
+        sync();
+        intents.write(replacement.intent().recovering(timeline()));
+    }
+
+    /// Whether the recovery of a bootstrap has reached its target, and so has begun a timeline.
+    public boolean hasRecovered() throws IOException, InterruptedException {
+        return state() instanceof DataState.Recovering(int before)
+                && !data.hasRecoverySignal()
+                && timeline() > before;
+    }
+
+    private int timeline() throws IOException, InterruptedException {
+        ControlData read = control.read(Binaries.QUICK);
+        return read == null ? 0 : read.latestTimeline().value();
+    }
+
+    public void commitBootstrap() throws IOException {
+        intents.delete();
+        creation.bootstrapEnds();
+    }
+
+    /// Whether the last bootstrap or clone of this agent has created data.
+    public boolean hasCreated() {
+        return creation.created() != null;
+    }
+
+    /// Moves that data aside. Never moves other data.
+    public void discardCreated() throws IOException {
+        creation.bootstrapEnds();
+        setAside(creation.created(), "the bootstrap has failed");
+        creation.forgetCreated();
+    }
+
+    private void setAside(@Nullable Intent intent, String why) throws IOException {
+        if (intent != null) {
+            var _ =
+                    actions.perform(
+                            Action.SET_BOOTSTRAP_ASIDE,
+                            why,
+                            () -> DataRemoval.moveAside(data, intent));
+            intents.delete();
+        }
+    }
+
+    // ---- a rewind
+
+    /// From `pg_rewind`'s first change until [#commitRewind], the data is [DataState.HalfRewound].
+    public void beginRewind() throws IOException, InterruptedException {
+        intents.write(Intent.of(Intent.Kind.REWIND, programs.version().majorText(), Map.of()));
+    }
+
+    /// Removes what `pg_rewind` should not have left. Can be repeated.
+    ///
+    /// @param former the history of the data before the rewind, by the beginning of each timeline
+    public void tidyRewound(Map<Timeline, Lsn> former) throws IOException, InterruptedException {
+        if (!data.version().atLeast(110_000)) {
+            // Before PostgreSQL 11, pg_rewind copies the source's slots, which would retain WAL
+            // forever.
+            Path slots = data.file("pg_replslot");
+            delete(
+                    Action.DELETE_COPIED_SLOTS,
+                    "pg_rewind has copied them from the source",
+                    DataDirectory.entries(slots));
+            DurableFiles.sync(slots);
+        }
+        RewoundWal.erase(data, control, actions, former);
+        Files.deleteIfExists(data.file("promote"));
+    }
+
+    public void commitRewind() throws IOException {
+        // pg_rewind has flushed everything else.
+        DurableFiles.sync(data.root());
+        intents.delete();
+    }
+
+    /// Ends a rewind that has failed.
+    ///
+    /// @return false if it has changed the data, which then stays half rewound
+    public boolean abandonRewind() throws IOException {
+        if (state() instanceof DataState.HalfRewound) {
+            return false;
+        }
+        intents.delete();
+        return true;
+    }
+
+    // ---- data that is kept beside the directory
+
+    /// Deletes files and directories, as far as they exist.
+    public void delete(Action action, String why, List<Path> paths) throws IOException {
+        var _ = actions.perform(action, why, () -> DataRemoval.deleteAll(paths));
+    }
+}
