@@ -73,6 +73,7 @@ import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
 import io.tamada.pg.timeline.ResentSegment;
 import io.tamada.pg.timeline.TargetTimeline;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -233,7 +234,22 @@ public final class PostgresManager implements PostgresControl {
                         instance.closed,
                         archive::fetchHistory);
         configuration =
-                new Configuration(background, memory, callbacks, target, changes, () -> instance);
+                new Configuration(
+                        background,
+                        () -> current,
+                        instance.data,
+                        instance.control,
+                        instance.postmaster,
+                        instance.programs,
+                        session,
+                        memory.ordered,
+                        memory.files,
+                        memory.role,
+                        memory.creation::isBootstrapping,
+                        instance.store::unwritable,
+                        callbacks,
+                        target,
+                        changes::notifyListeners);
         replication =
                 new Replication(
                         background,
@@ -292,7 +308,7 @@ public final class PostgresManager implements PostgresControl {
         ServerLog.bound(ServerLog.file(now.settings, now.data));
         lineage.save();
         memory.hostFaults.checkPrograms(runner);
-        configuration.recheck(now);
+        configuration.recheck();
     }
 
     /// Sets the last known dynamic configuration. Call this before the engine starts, so that a
@@ -349,7 +365,7 @@ public final class PostgresManager implements PostgresControl {
     /// @param settings the effective settings for `cluster`
     public ConfigurationCheck check(PostgresSettings settings, ClusterSettings cluster)
             throws InterruptedException {
-        return configuration.check(instance.with(settings.server()), cluster);
+        return configuration.check(settings.server(), cluster);
     }
 
     /// Tells the manager where the members are, so that it can keep out access rules that would
@@ -606,7 +622,7 @@ public final class PostgresManager implements PostgresControl {
         PostgresInstance now = instance;
         String detached = memory.creation.isFilling() ? null : detachment();
         if (detached == null) {
-            configuration.join(now);
+            configuration.join();
         } else if (!(order instanceof PostgresOrder.Configure)) {
             // Configure only stores the settings while the server is not known to be ready.
             return new OrderResult.Failed(detached);
@@ -621,7 +637,16 @@ public final class PostgresManager implements PostgresControl {
                     scripts.repeatFailed(instance.settings);
                 }
                 replication.configured(cluster);
-                yield configuration.configure(instance, cluster, by);
+                OrderResult result = configuration.configure(cluster, by);
+                try {
+                    if (configuration.isInService()) {
+                        instance.store.serverRuns();
+                    }
+                    yield result;
+                } catch (IOException e) {
+                    yield new OrderResult.Failed(
+                            "could not delete the intent file of a completed operation: " + e);
+                }
             }
             case PostgresOrder.Follow(Upstream upstream, boolean leading) -> {
                 if (upstream.isNone()) {
@@ -645,7 +670,7 @@ public final class PostgresManager implements PostgresControl {
                 yield OrderResult.DONE;
             }
             case PostgresOrder.ResumeReplay() -> replayRelease.resume(now);
-            case PostgresOrder.AssumeRole(var role) -> configuration.assumeRole(now, role, by);
+            case PostgresOrder.AssumeRole(var role) -> configuration.assumeRole(role, by);
         };
     }
 
@@ -655,7 +680,7 @@ public final class PostgresManager implements PostgresControl {
         health.taskBegins(task);
         callbacks.taskBegins();
         try {
-            configuration.join(now);
+            configuration.join();
             if (!(task instanceof PostgresTask.Stop)) {
                 // A start as a standby erases the evidence that the server was promoted.
                 origin.flush();

@@ -224,7 +224,7 @@ final class Tasks {
         switch (result) {
             case TaskResult.Succeeded _ -> {
                 progress.state(PostgresState.RUNNING);
-                configuration.started(instance);
+                configuration.started();
                 settle(instance);
                 callbacks.starting(restart);
                 boolean _ = callbacks.ready(memory.role.current());
@@ -239,9 +239,9 @@ final class Tasks {
     }
 
     private void settle(PostgresInstance instance) throws InterruptedException {
-        Configuration.saveBackups(instance);
+        configuration.saveBackups();
         if (memory.files.areOutdated()) {
-            configuration.catchUp(instance);
+            configuration.catchUp();
         }
     }
 
@@ -255,7 +255,7 @@ final class Tasks {
         if (started || !settling.isRunning()) {
             settling.request(() -> {
                 if (started) {
-                    configuration.started(instance);
+                    configuration.started();
                     instance.store.serverStarted();
                 }
                 settle(instance);
@@ -276,8 +276,8 @@ final class Tasks {
         if (runs && obstacle == null) {
             obstacle =
                     upstream == null
-                            ? configuration.restartRefusal(instance)
-                            : configuration.restartObstacle(instance);
+                            ? configuration.restartRefusal()
+                            : configuration.restartObstacle();
         }
         if (obstacle != null) {
             return refused(obstacle);
@@ -393,7 +393,7 @@ final class Tasks {
             long fence)
             throws InterruptedException {
         String obstacle = instance.programs.unstartable();
-        obstacle = obstacle != null ? obstacle : configuration.restartObstacle(instance);
+        obstacle = obstacle != null ? obstacle : configuration.restartObstacle();
         if (obstacle != null) {
             return refused(obstacle);
         }

@@ -7,11 +7,9 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.bootstrap.BaseBackup;
-import io.tamada.pg.config.RunningParameters;
 import io.tamada.pg.config.trial.ParameterError;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
@@ -19,6 +17,7 @@ import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.rewind.CrashRecovery;
 import io.tamada.pg.rewind.WalComparison;
+import io.tamada.pg.settings.RunningValue;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.SettingsTree;
 import io.tamada.pg.settings.ShellWords;
@@ -195,38 +194,14 @@ class ParsingTest {
         "a, string, A, , false"
     })
     void runningValues(String wanted, String type, String setting, String unit, boolean same) {
-        assertThat(
-                        RunningParameters.same(
-                                new RunningParameters.Running(setting, unit, type), wanted))
-                .isEqualTo(same);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "vault.token, string, ?, ?",
-        "pg_stat_statements.max, integer, 100, 200",
-        "cluster_name, string, 100, 200"
-    })
-    void aPendingRestartShowsNoTextOfAnExtension(
-            String name, String type, String before, String after) {
-        assertThat(
-                        RunningParameters.change(
-                                name, new RunningParameters.Running("100", null, type), "200"))
-                .isEqualTo(new PendingRestart.Change(before, after));
+        assertThat(new RunningValue(setting, unit, type).matches(wanted)).isEqualTo(same);
     }
 
     @Test
     void readableValues() {
-        assertThat(
-                        RunningParameters.readable(
-                                new RunningParameters.Running("16384", "8kB", "integer")))
-                .isEqualTo("128MB");
-        assertThat(RunningParameters.readable(new RunningParameters.Running("-1", "kB", "integer")))
-                .isEqualTo("-1");
-        assertThat(
-                        RunningParameters.readable(
-                                new RunningParameters.Running("90000", "ms", "integer")))
-                .isEqualTo("90s");
+        assertThat(new RunningValue("16384", "8kB", "integer").readable()).isEqualTo("128MB");
+        assertThat(new RunningValue("-1", "kB", "integer").readable()).isEqualTo("-1");
+        assertThat(new RunningValue("90000", "ms", "integer").readable()).isEqualTo("90s");
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
@@ -16,21 +15,18 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.config.trial.ParameterTrial;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.guard.Leases;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
-import io.tamada.pg.settings.Parameters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -553,69 +549,5 @@ class RealPostgresTest extends ServerFixture {
                 .singleElement()
                 .asString()
                 .contains("shared_preload_libraries", "could not access file \"gone\"");
-    }
-
-    @Test
-    void whatTheServerWouldRefuseIsNotWritten() throws Exception {
-        TestServer one = server("one");
-        Map<String, Object> parameters = new HashMap<>();
-        parameters.put("work_mem", "1kB");
-        parameters.put("wal_sync_method", "often");
-        parameters.put("jit", "perhaps");
-        parameters.put("statement_timeout", "5 parsecs");
-        parameters.put("shared_buffers", "99999999TB");
-        parameters.put("log_min_messages", "everything");
-        parameters.put("max_prepared_transactions", 300_000);
-        parameters.put("lc_messages", "Klingon");
-        parameters.put("no_such", "1");
-        parameters.put("archive_command", "two\nlines");
-        parameters.put("my.own", "it's fine");
-        parameters.put("zero_damaged_pages", "off");
-        parameters.put("deadlock_timeout", "2min");
-        one.section.put("parameters", parameters);
-        PostgresInstance site = one.site();
-        Parameters wanted =
-                Parameters.of(
-                        site.settings,
-                        new Parameters.Circumstances(
-                                site.programs.version(),
-                                MemberRole.PRIMARY,
-                                "\"two\"",
-                                false,
-                                null));
-
-        List<String> problems = new ArrayList<>();
-        Map<String, String> taken =
-                new ParameterTrial(site.binaries).valid(wanted.values(), Map.of(), problems);
-
-        assertThat(taken)
-                .containsEntry("work_mem", "64")
-                .containsEntry("max_prepared_transactions", "262143")
-                .containsEntry("my.own", "it's fine")
-                .containsEntry("archive_command", "two\nlines")
-                .containsEntry("deadlock_timeout", "2min")
-                .containsEntry("zero_damaged_pages", "off")
-                .containsEntry("synchronous_standby_names", "\"two\"")
-                .doesNotContainKeys(
-                        "wal_sync_method",
-                        "jit",
-                        "statement_timeout",
-                        "shared_buffers",
-                        "log_min_messages",
-                        "lc_messages",
-                        "no_such");
-        assertThat(problems)
-                .hasSize(9)
-                .anyMatch(
-                        p -> p.contains("parameters.work_mem: '1kB' is outside the valid range 64"))
-                .anyMatch(p ->
-                        p.contains(
-                                "parameters.wal_sync_method: 'often' is not allowed (Available values: "))
-                .anyMatch(p ->
-                        p.contains(
-                                "parameters.statement_timeout: '5 parsecs' is not allowed (Valid units"))
-                .anyMatch(p ->
-                        p.contains(
-                                "parameters.no_such: unrecognized configuration parameter: ignored"));
     }
 }

@@ -216,9 +216,9 @@ public final class Bootstrap {
         }
 
         memory.role.assume(MemberRole.PRIMARY);
-        Configuration.saveBackups(instance);
-        configuration.started(instance);
-        configuration.becomeOrdinary(instance);
+        configuration.saveBackups();
+        configuration.started();
+        configuration.becomeOrdinary();
         callbacks.started(MemberRole.PRIMARY);
         return TaskResult.success();
     }

@@ -1,7 +1,8 @@
 package io.tamada.pg.config;
 
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.sql.KeptSession;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -43,10 +44,10 @@ final class PreloadedLibraries {
     /// Checks whether the running server would restart with its current files.
     ///
     /// @return null if no library is known to be missing, otherwise the problem and its remedy
-    static @Nullable String missing(PostgresInstance instance) {
+    static @Nullable String missing(KeptSession sql, Path dataDir) {
         Map<String, Boolean> found;
         try {
-            found = instance.sql.call(connection -> found(instance, connection));
+            found = sql.call(connection -> found(dataDir, connection));
         } catch (SQLException e) {
             // A failed query is no evidence of a missing library.
             return null;
@@ -65,14 +66,13 @@ final class PreloadedLibraries {
     }
 
     /// Returns, for each library, whether it exists at one of its paths.
-    private static Map<String, Boolean> found(PostgresInstance instance, Connection connection)
+    private static Map<String, Boolean> found(Path dataDir, Connection connection)
             throws SQLException {
         Map<String, Boolean> found = new LinkedHashMap<>();
         try (Statement statement = connection.createStatement();
                 ResultSet places = statement.executeQuery(PLACES)) {
             while (places.next()) {
-                boolean there =
-                        Files.isRegularFile(instance.settings.dataDir.resolve(places.getString(2)));
+                boolean there = Files.isRegularFile(dataDir.resolve(places.getString(2)));
                 found.merge(places.getString(1), there, Boolean::logicalOr);
             }
         }

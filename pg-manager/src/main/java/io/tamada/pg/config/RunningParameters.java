@@ -1,14 +1,19 @@
 package io.tamada.pg.config;
 
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.ha.model.internal.Values;
+import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.file.RestoreGate;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.ControlledParameter;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.RunningValue;
 import io.tamada.pg.sql.ConnInfo;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Pgpass;
+import io.tamada.pg.sql.RequiredStandbys;
 import io.tamada.pg.sql.SqlProbe;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
@@ -17,26 +22,50 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the parameters of a running server with the configured ones.
-public final class RunningParameters {
-
-    /// @param setting in `unit`
-    /// @param type `bool`, `integer`, `real`, `enum` or `string`
-    public record Running(String setting, @Nullable String unit, String type) {}
+final class RunningParameters {
 
     /// The encoding in which Java passes arguments to a program.
     private static final Charset ARGUMENTS = Charset.forName(System.getProperty("native.encoding"));
 
     private static final int NAME_BYTES_MAX = 63;
 
-    private RunningParameters() {}
+    private final DataDirectory data;
+    private final ConfigFiles files;
+    private final Postmaster postmaster;
+    private final KeptSession sql;
+
+    RunningParameters(
+            DataDirectory data, ConfigFiles files, Postmaster postmaster, KeptSession sql) {
+        this.data = data;
+        this.files = files;
+        this.postmaster = postmaster;
+        this.sql = sql;
+    }
+
+    boolean exists() {
+        return postmaster.find() != null;
+    }
+
+    boolean isReady() {
+        Postmaster.Running running = postmaster.find();
+        return running != null
+                && ServerStatus.of(running.file(), data.version(), sql).equals("ready");
+    }
+
+    String synchronousNames() throws SQLException {
+        return String.valueOf(sql.one("SELECT current_setting('synchronous_standby_names')"));
+    }
+
+    /// Whether this is a primary on which every commit would wait under these names.
+    boolean commitsWouldWait(String names) throws SQLException {
+        return sql.call(RequiredStandbys.parse(names)::blockCommits);
+    }
 
     /// The server's own flag stays set when a pending value is removed from the files, and is also
     /// set when the default replaces an equal value.
@@ -51,7 +80,11 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
     /// Returns the parameters that require a restart and differ from the wanted values.
     ///
     /// @param unwritten the parameters whose wanted value is not in the files
-    static PendingRestart pending(
+    PendingRestart pending(Map<String, String> wanted, Set<String> unwritten) throws SQLException {
+        return sql.call(connection -> pending(connection, wanted, unwritten));
+    }
+
+    private static PendingRestart pending(
             Connection connection, Map<String, String> wanted, Set<String> unwritten)
             throws SQLException {
         Map<String, PendingRestart.Change> changes = new TreeMap<>();
@@ -64,8 +97,8 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
                     // These change with the role. A promoted server needs no restart for them.
                     continue;
                 }
-                Running running =
-                        new Running(
+                RunningValue running =
+                        new RunningValue(
                                 SqlProbe.text(r, "setting"),
                                 r.getString("unit"),
                                 SqlProbe.text(r, "vartype"));
@@ -84,7 +117,7 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
                                                 ? !isClusterName(
                                                         running.setting(),
                                                         value.getBytes(ARGUMENTS))
-                                                : !same(running, value);
+                                                : !running.matches(value);
                 if (differs) {
                     changes.put(name, change(name, running, value));
                 }
@@ -97,11 +130,11 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
     /// is left out.
     ///
     /// @param wanted null if it is not known
-    public static PendingRestart.Change change(
-            String name, Running running, @Nullable String wanted) {
+    static PendingRestart.Change change(
+            String name, RunningValue running, @Nullable String wanted) {
         return name.contains(".") && running.type().equals("string")
                 ? new PendingRestart.Change("?", "?")
-                : new PendingRestart.Change(readable(running), wanted == null ? "?" : wanted);
+                : new PendingRestart.Change(running.readable(), wanted == null ? "?" : wanted);
     }
 
     /// PostgreSQL truncates `cluster_name`, and replaces each byte that is not printable ASCII: by
@@ -117,87 +150,30 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
         return shown.contentEquals(marked) || shown.contentEquals(escaped);
     }
 
-    /// Whether a configured value is equivalent to the running one.
-    public static boolean same(Running running, String wanted) {
-        return switch (running.type()) {
-            case "bool" -> Values.bool(running.setting()).equals(Values.bool(wanted));
-            case "integer", "real" -> sameNumber(running, wanted);
-            case "enum" -> running.setting().equalsIgnoreCase(wanted);
-            default -> running.setting().equals(wanted);
-        };
-    }
-
-    private static boolean sameNumber(Running running, String wanted) {
-        OptionalLong base = base(running.unit());
-        if (base.isEmpty()) {
-            try {
-                return Double.compare(
-                                Double.parseDouble(running.setting()),
-                                Double.parseDouble(wanted.strip()))
-                        == 0;
-            } catch (NumberFormatException e) {
-                return running.setting().equals(wanted);
-            }
-        }
-        OptionalLong value = Values.scaled(wanted, units(running.unit()), base.getAsLong());
-        OptionalLong set = Values.integer(running.setting());
-        return value.isPresent() && set.isPresent() && value.getAsLong() == set.getAsLong();
-    }
-
-    /// Returns the size of a unit in bytes or microseconds; empty without a unit. `8kB` is one
-    /// unit.
-    private static OptionalLong base(@Nullable String unit) {
-        return unit == null || unit.isEmpty()
-                ? OptionalLong.empty()
-                : Values.scaled(
-                        Character.isDigit(unit.charAt(0)) ? unit : "1" + unit, units(unit), 1);
-    }
-
-    private static Map<String, Long> units(@Nullable String unit) {
-        return unit != null && unit.endsWith("B") ? Values.BYTES : Values.MICROS;
-    }
-
-    /// Formats the value in the largest unit that gives a whole number.
-    public static String readable(Running running) {
-        OptionalLong base = base(running.unit());
-        OptionalLong set = Values.integer(running.setting());
-        if (base.isEmpty() || set.isEmpty() || set.getAsLong() <= 0) {
-            return running.setting();
-        }
-        long total = set.getAsLong() * base.getAsLong();
-        return units(running.unit()).entrySet().stream()
-                .filter(e -> total % e.getValue() == 0)
-                .max(Map.Entry.comparingByValue())
-                .map(e -> String.format(Locale.ROOT, "%d%s", total / e.getValue(), e.getKey()))
-                .orElse(running.setting());
-    }
-
     /// Returns the changed recovery settings that older versions read only at startup.
-    static PendingRestart pending(PostgresInstance instance, RecoverySettings recovery)
-            throws SQLException {
-        PgVersion version = instance.data.version();
+    PendingRestart pending(RecoverySettings recovery) throws SQLException {
+        PgVersion version = data.version();
         if (version.atLeast(140_000)) {
             return PendingRestart.NONE;
         }
         Map<String, PendingRestart.Change> reasons = new TreeMap<>();
         String wanted = recovery.parameters().getOrDefault("restore_command", "");
-        String present = inForce(instance, "restore_command");
-        if (!new RestoreGate(instance.data).wrap(wanted).equals(present)) {
+        String present = inForce("restore_command");
+        if (!new RestoreGate(data).wrap(wanted).equals(present)) {
             // The command may contain a key.
             reasons.put("restore_command", new PendingRestart.Change("?", "?"));
         }
-        if (!version.atLeast(130_000) && !follows(instance, recovery)) {
+        if (!version.atLeast(130_000) && !follows(recovery)) {
             // The value may contain a password.
             reasons.put("primary_conninfo", new PendingRestart.Change("?", "?"));
         }
         return new PendingRestart(reasons);
     }
 
-    public static boolean follows(PostgresInstance instance, RecoverySettings recovery)
-            throws SQLException {
+    boolean follows(RecoverySettings recovery) throws SQLException {
         for (String name : List.of("primary_conninfo", "primary_slot_name")) {
             String wanted = recovery.parameters().getOrDefault(name, "");
-            String present = inForce(instance, name);
+            String present = inForce(name);
             // Neither another file with the same passwords nor keepalives are worth a restart.
             String passfile = ConnInfo.value(present, "passfile");
             if (passfile != null && Pgpass.has(Path.of(passfile), recovery.passfile())) {
@@ -211,9 +187,9 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
         return true;
     }
 
-    private static String inForce(PostgresInstance instance, String name) throws SQLException {
-        return instance.data.version().atLeast(120_000)
-                ? String.valueOf(instance.sql.one("SELECT current_setting('" + name + "')"))
-                : instance.files.recoverySetting(name);
+    private String inForce(String name) throws SQLException {
+        return data.version().atLeast(120_000)
+                ? String.valueOf(sql.one("SELECT current_setting('" + name + "')"))
+                : files.recoverySetting(name);
     }
 }

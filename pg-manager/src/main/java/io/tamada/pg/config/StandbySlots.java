@@ -8,19 +8,19 @@ import io.tamada.ha.settings.DynamicKeys;
 import io.tamada.ha.settings.Key;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.sql.RequiredStandbys;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Derives `synchronized_standby_slots` from `synchronous_standby_names`, so that logical consumers
 /// get no change that a failover could lose, and never wait for a standby that commits do not.
-public final class StandbySlots {
+final class StandbySlots {
 
     private StandbySlots() {}
 
     /// Returns the parameters with the derived value if the agent manages it, otherwise unchanged.
-    public static Parameters managed(
-            Parameters parameters, ClusterSettings cluster, PgVersion version) {
+    static Parameters managed(Parameters parameters, ClusterSettings cluster, PgVersion version) {
         Key.Flag managed = DynamicKeys.MANAGE_SYNCHRONIZED_STANDBY_SLOTS;
         if (!Values.bool(cluster.document().at(managed.path())).orElse(managed.defaultValue())
                 || !cluster.replication().isSynchronous()

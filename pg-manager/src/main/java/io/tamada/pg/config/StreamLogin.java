@@ -3,12 +3,14 @@ package io.tamada.pg.config;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.LoginRehearsal;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
@@ -31,6 +33,10 @@ final class StreamLogin {
 
     private static final Duration POLL = Duration.ofSeconds(1);
 
+    private final DataDirectory data;
+    private final ConfigFiles files;
+    private final KeptSession sql;
+    private final RunningParameters server;
     private final Job job;
     private final TimeSource time;
     private final Runnable whenReleased;
@@ -49,11 +55,11 @@ final class StreamLogin {
             this.settings = settings;
         }
 
-        @Nullable Duration step(PostgresInstance instance, ServerAddress upstream) {
+        @Nullable Duration step(ServerAddress upstream) {
             if (released) {
                 return null;
             }
-            if (streams(instance) && (!retry.hasPassed() || isRefused(instance, upstream))) {
+            if (streams() && (!retry.hasPassed() || isRefused(upstream))) {
                 return POLL;
             }
             released = true;
@@ -61,9 +67,9 @@ final class StreamLogin {
             return null;
         }
 
-        private boolean isRefused(PostgresInstance instance, ServerAddress upstream) {
+        private boolean isRefused(ServerAddress upstream) {
             try {
-                new LoginRehearsal(instance.settings).replicate(upstream);
+                new LoginRehearsal(settings).replicate(upstream);
                 return false;
             } catch (SQLException e) {
                 // A server without a free WAL sender says nothing about the login.
@@ -85,7 +91,17 @@ final class StreamLogin {
     }
 
     /// @param whenReleased must have the files written again
-    StreamLogin(Background background, Runnable whenReleased) {
+    StreamLogin(
+            Background background,
+            DataDirectory data,
+            ConfigFiles files,
+            KeptSession sql,
+            RunningParameters server,
+            Runnable whenReleased) {
+        this.data = data;
+        this.files = files;
+        this.sql = sql;
+        this.server = server;
         job = background.job("try-replication-login");
         time = background.time();
         this.whenReleased = whenReleased;
@@ -93,15 +109,15 @@ final class StreamLogin {
 
     /// Returns the settings that a running standby may get now. Never waits.
     synchronized RecoverySettings usable(
-            PostgresInstance instance, Upstream upstream, RecoverySettings wanted) {
+            ServerSettings settings, Upstream upstream, RecoverySettings wanted) {
         String next = wanted.parameters().getOrDefault(CONNINFO, "");
-        String present = instance.files.writtenRecoverySetting(CONNINFO);
-        ServerAddress address = RecoverySettings.address(upstream, instance.settings);
+        String present = files.writtenRecoverySetting(CONNINFO);
+        ServerAddress address = RecoverySettings.address(upstream, settings);
         // Before PostgreSQL 13, the change waits for a restart anyway.
         if (address == null
                 || next.equals(present)
                 || !identity(next).equals(identity(present))
-                || !instance.data.version().atLeast(130_000)) {
+                || !data.version().atLeast(130_000)) {
             if (change != null) {
                 change.released = true;
                 change = null;
@@ -110,10 +126,10 @@ final class StreamLogin {
         }
         if (change == null
                 || !change.conninfo.equals(next)
-                || (!change.released && !change.settings.equals(instance.settings))) {
-            Change begun = new Change(next, instance.settings);
+                || (!change.released && !change.settings.equals(settings))) {
+            Change begun = new Change(next, settings);
             change = begun;
-            job.repeat(() -> begun.step(instance, address));
+            job.repeat(() -> begun.step(address));
         }
         return change.released ? wanted : wanted.with(CONNINFO, present);
     }
@@ -123,14 +139,14 @@ final class StreamLogin {
     }
 
     /// A server that is up but cannot be asked is assumed to stream.
-    private static boolean streams(PostgresInstance instance) {
+    private boolean streams() {
         try {
             return "1"
                     .equals(
-                            instance.sql.one(
+                            sql.one(
                                     "SELECT count(*) FROM pg_stat_wal_receiver WHERE status = 'streaming'"));
         } catch (SQLException _) {
-            return Configuration.isReady(instance);
+            return server.isReady();
         }
     }
 }

@@ -2,54 +2,68 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.ReplicationMode;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.format.Programs;
 import io.tamada.pg.server.OrderedSettings;
-import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Parameters;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Determines the value of `synchronous_standby_names` for a server.
-public final class SyncSetting {
+final class SyncSetting {
 
-    public static final Set<String> NAME = Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES);
+    static final Set<String> NAME = Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES);
 
-    private SyncSetting() {}
+    private final OrderedSettings ordered;
+    private final ConfigFiles files;
+    private final Programs programs;
+    private final RunningParameters server;
+    private final BooleanSupplier bootstrapping;
+
+    SyncSetting(
+            OrderedSettings ordered,
+            ConfigFiles files,
+            Programs programs,
+            RunningParameters server,
+            BooleanSupplier bootstrapping) {
+        this.ordered = ordered;
+        this.files = files;
+        this.programs = programs;
+        this.server = server;
+        this.bootstrapping = bootstrapping;
+    }
 
     /// @return null when the user's own value applies
-    static @Nullable String wanted(
-            PostgresInstance instance, ServerRuntimeState memory, boolean standby)
-            throws IOException, InterruptedException {
-        OrderedSettings.Orders orders = memory.ordered.now();
+    @Nullable String wanted(boolean standby) throws IOException, InterruptedException {
+        OrderedSettings.Orders orders = ordered.now();
         ReplicationMode mode = orders.cluster().replication();
         String names = orders.synchronousNames();
         if (names == null && (mode.isSynchronous() || !orders.configured())) {
             names =
                     mode.isSynchronous()
-                            ? found(instance)
-                            : instance.files.writtenByAnyAgent(
-                                    Parameters.SYNCHRONOUS_STANDBY_NAMES);
-            memory.ordered.useSynchronousNames(names);
+                            ? found()
+                            : files.writtenByAnyAgent(Parameters.SYNCHRONOUS_STANDBY_NAMES);
+            ordered.useSynchronousNames(names);
         }
         // Only the checkpointer enables synchronous waits, and it may be busy for minutes. A
         // standby whose first commits must wait therefore never runs with an empty value.
         boolean waits = mode.isStrict() || (standby && mode.isSynchronous());
 
-        return "".equals(names) && waits && !memory.creation.isBootstrapping()
+        return "".equals(names) && waits && !bootstrapping.getAsBoolean()
                 ? MemberName.RESERVED
                 : names;
     }
 
     /// Returns the value set by Patroni, an earlier agent or an administrator. It is kept until the
     /// policy orders another: clearing it even briefly would acknowledge every waiting commit.
-    private static String found(PostgresInstance instance)
-            throws IOException, InterruptedException {
-        String written = instance.files.writtenByAnyAgent(Parameters.SYNCHRONOUS_STANDBY_NAMES);
-        if (instance.postmaster.find() != null) {
+    private String found() throws IOException, InterruptedException {
+        String written = files.writtenByAnyAgent(Parameters.SYNCHRONOUS_STANDBY_NAMES);
+        if (server.exists()) {
             try {
-                String running = inForce(instance);
+                String running = server.synchronousNames();
                 return running.isEmpty() && written != null ? written : running;
             } catch (SQLException e) {
                 // Fall back to the configuration files.
@@ -57,19 +71,6 @@ public final class SyncSetting {
         }
         return written != null
                 ? written
-                : instance.programs.configured(
-                        instance.files.conf(), Parameters.SYNCHRONOUS_STANDBY_NAMES);
-    }
-
-    public static String inForce(PostgresInstance instance) throws SQLException {
-        return String.valueOf(
-                instance.sql.one("SELECT current_setting('synchronous_standby_names')"));
-    }
-
-    /// Where the effective value comes from.
-    public static String source(PostgresInstance instance) throws SQLException {
-        return String.valueOf(
-                instance.sql.one(
-                        "SELECT coalesce(sourcefile, source) FROM pg_settings WHERE name = 'synchronous_standby_names'"));
+                : programs.configured(files.conf(), Parameters.SYNCHRONOUS_STANDBY_NAMES);
     }
 }

@@ -8,6 +8,9 @@ import io.tamada.pg.os.OwnUser;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.sql.PgVersion;
 import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Asks PostgreSQL's programs whether, and as which version, they can run on a data directory.
@@ -70,6 +73,19 @@ public final class Programs {
         CommandResult result =
                 runner.run(Command.of(binaries.path("postgres"), "--version"), Binaries.QUICK);
         return result.isInconclusive() ? result.problem("postgres") : null;
+    }
+
+    /// Returns the parameters that PostgreSQL reads only at startup, in lower case. The result
+    /// lacks those of libraries, and is empty if `postgres` cannot be run.
+    public Set<String> startupParameters() throws InterruptedException {
+        return runner.run(
+                        Command.of(binaries.path("postgres"), "--describe-config"), Binaries.QUICK)
+                .out()
+                .lines()
+                .map(line -> line.split("\t", -1))
+                .filter(columns -> columns.length > 1 && columns[1].equals("postmaster"))
+                .map(columns -> columns[0].toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
     }
 
     /// Returns a parameter's value from the configuration files; empty if PostgreSQL rejects them

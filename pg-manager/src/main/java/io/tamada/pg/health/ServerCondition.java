@@ -2,11 +2,11 @@ package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberName;
-import io.tamada.pg.config.RequiredStandbys;
-import io.tamada.pg.config.RunningParameters;
 import io.tamada.pg.format.ServerMessages;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.settings.RunningValue;
 import io.tamada.pg.sql.OldNames;
+import io.tamada.pg.sql.RequiredStandbys;
 import io.tamada.pg.sql.Sql;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -59,10 +59,10 @@ enum ServerCondition {
                     ResultSet rows = statement.executeQuery(query)) {
                 while (rows.next()) {
                     var running =
-                            new RunningParameters.Running(
+                            new RunningValue(
                                     rows.getString(2), rows.getString(3), rows.getString(4));
                     // The values are not quoted, because a command may contain a password.
-                    if (!RunningParameters.same(running, rows.getString(6))) {
+                    if (!running.matches(rows.getString(6))) {
                         found.add(
                                 "the configured value of "
                                         + rows.getString(1)

@@ -11,7 +11,6 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.config.SyncSetting;
 import io.tamada.pg.config.file.RestoreGate;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
@@ -23,6 +22,7 @@ import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.DriverSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -35,6 +35,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Determines the state of the server. A probe normally costs one small file read and one query.
@@ -307,7 +308,7 @@ public final class ServerStateProbe {
     private LocalPostgres primary(PostgresInstance instance, SqlProbe.Facts facts) {
         Timeline timeline = Timeline.of(Math.max(1, facts.timeline()));
         if (memory.ordered.cluster().replication().isSynchronous()
-                && instance.autoConf.setsAny(SyncSetting.NAME)) {
+                && instance.autoConf.setsAny(Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES))) {
             memory.files.requestRewrite();
         }
 
@@ -395,7 +396,8 @@ public final class ServerStateProbe {
                 || (facts.version() >= 120_000
                         && (instance.autoConf.setsAny(RecoverySettings.NAMES)
                                 || (memory.ordered.cluster().replication().isSynchronous()
-                                        && instance.autoConf.setsAny(SyncSetting.NAME))));
+                                        && instance.autoConf.setsAny(
+                                                Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES)))));
     }
 
     /// Before PostgreSQL 12, recovery settings cannot be queried.

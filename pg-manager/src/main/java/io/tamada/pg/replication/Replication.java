@@ -142,14 +142,14 @@ public final class Replication {
         boolean logical =
                 plan.wanted().values().stream()
                         .anyMatch(slot -> slot.definition() instanceof SlotDefinition.Logical);
-        configuration.needFeedback(instance.get(), logical && data.hasStandbySignal());
+        configuration.needFeedback(logical && data.hasStandbySignal());
         record.planned(plan);
         return slots.sync(plan, record.probed(), copyFailure, by);
     }
 
     /// Verifies the copies of logical slots with the leader.
     public OrderResult proveSlots(PostgresOrder.ProveSlots order) throws InterruptedException {
-        configuration.needFeedback(instance.get(), true);
+        configuration.needFeedback(true);
         return check.prove(order);
     }
 

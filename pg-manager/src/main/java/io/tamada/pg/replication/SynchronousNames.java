@@ -1,14 +1,11 @@
 package io.tamada.pg.replication;
 
-import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.config.ConfigWriter;
-import io.tamada.pg.config.ConfigWriter.Plan;
+import io.tamada.pg.config.ConfigEdit;
 import io.tamada.pg.config.Configuration;
-import io.tamada.pg.config.SyncSetting;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Checkpointer;
@@ -22,13 +19,14 @@ import java.time.Duration;
 /// Puts the `synchronous_standby_names` that the policy orders in force on the running server.
 final class SynchronousNames {
 
+    private static final Duration POLL = Duration.ofMillis(5);
     private static final Duration UNSEEN_RELOAD = Duration.ofMillis(200);
     private static final OrderResult AFTER_CHECKPOINT =
             new OrderResult.Failed(
                     "synchronous_standby_names takes effect after the current checkpoint");
 
     private final TimeSource time;
-    private final ConfigWriter writer;
+    private final Configuration configuration;
     private final ServerRuntimeState memory;
     private final RoleCallbacks callbacks;
     private final WaitingCommits commits;
@@ -41,7 +39,7 @@ final class SynchronousNames {
             WaitingCommits commits) {
         this.time = time;
         this.commits = commits;
-        writer = configuration.writer;
+        this.configuration = configuration;
         this.memory = memory;
         this.callbacks = callbacks;
     }
@@ -49,7 +47,13 @@ final class SynchronousNames {
     OrderResult set(PostgresInstance instance, String ordered, Deadline by)
             throws InterruptedException {
         // Lock before storing the names, or another writer of the files would apply them.
-        writer.lock.lockInterruptibly();
+        try (ConfigEdit edit = configuration.edit()) {
+            return set(instance, edit, ordered, by);
+        }
+    }
+
+    private OrderResult set(PostgresInstance instance, ConfigEdit edit, String ordered, Deadline by)
+            throws InterruptedException {
         String before = memory.ordered.now().synchronousNames();
         try {
             boolean usersOwn =
@@ -57,34 +61,31 @@ final class SynchronousNames {
             memory.ordered.useSynchronousNames(usersOwn ? null : ordered);
             // Clients wait for this before a promotion, and usually there is nothing to write.
             boolean unchanged = usersOwn && before == null && instance.data.hasRecoverySignal();
-            if (!Configuration.isReady(instance)) {
+            if (!configuration.isReady()) {
                 return instance.closed.examine(time.nanos()) == null
                         ? OrderResult.DONE
-                        : putInForceUnseen(instance, by);
+                        : putInForceUnseen(instance, edit, by);
             }
             return unchanged && ordered.equals(synchronousNames(instance))
                     ? OrderResult.DONE
-                    : putInForce(instance, ordered, by);
+                    : putInForce(instance, edit, ordered, by);
         } catch (IOException e) {
             memory.ordered.useSynchronousNames(before);
             return new OrderResult.Failed("could not write the configuration: " + e);
         } catch (SQLException e) {
             return new OrderResult.Failed(
                     "could not set synchronous_standby_names: " + Sql.problem(e));
-        } finally {
-            writer.lock.unlock();
         }
     }
 
-    private OrderResult putInForce(PostgresInstance instance, String ordered, Deadline by)
+    private OrderResult putInForce(
+            PostgresInstance instance, ConfigEdit edit, String ordered, Deadline by)
             throws IOException, SQLException, InterruptedException {
         boolean standby = instance.data.hasRecoverySignal();
-        MemberRole role = writer.role(standby);
-        Plan plan = writer.plan(instance, role, standby);
-        writer.writeAll(instance, plan, standby ? writer.presentRecovery(instance) : null);
-        writer.removeSyncOverride(instance);
+        ConfigEdit.Written written = edit.rewrite();
+        edit.removeSyncOverride();
         String names =
-                plan.parameters()
+                written.parameters()
                         .values()
                         .getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ordered);
         boolean differs = !names.equals(synchronousNames(instance));
@@ -96,18 +97,19 @@ final class SynchronousNames {
         Deadline applied =
                 by.within(
                         promotes || (differs && !standby)
-                                ? ConfigWriter.RELOAD_WAIT
+                                ? Configuration.RELOAD_WAIT
                                 : Duration.ZERO);
         if (differs) {
-            writer.reload(instance, by);
-            callbacks.reloaded(role);
+            edit.reload(by);
+            callbacks.reloaded(written.role());
             if (!standby && !names.isEmpty()) {
                 commits.standbysChanged();
             }
             if (!names.equals(synchronousNames(instance))) {
                 return new OrderResult.Failed(
                         "synchronous_standby_names is overridden by "
-                                + SyncSetting.source(instance));
+                                + instance.sql.one(
+                                        "SELECT coalesce(sourcefile, source) FROM pg_settings WHERE name = 'synchronous_standby_names'"));
             }
         }
         return commitsWait(instance, names, applied) || (standby && !promotes)
@@ -117,23 +119,24 @@ final class SynchronousNames {
 
     /// For a standby that refuses connections, and is about to be promoted. Nothing shows when it
     /// has read the files.
-    private OrderResult putInForceUnseen(PostgresInstance instance, Deadline by)
+    private OrderResult putInForceUnseen(PostgresInstance instance, ConfigEdit edit, Deadline by)
             throws IOException, SQLException, InterruptedException {
-        Plan plan = writer.plan(instance, writer.role(true), true);
-        writer.writeAll(instance, plan, writer.presentRecovery(instance));
-        if (memory.files.areUnread()) {
-            writer.signalReload(instance);
+        ConfigEdit.Written written = edit.rewrite();
+        if (edit.isUnread()) {
+            edit.signalReload();
             Thread.sleep(UNSEEN_RELOAD);
         }
         String names =
-                plan.parameters().values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, "");
-        return commitsWait(instance, names, by.within(ConfigWriter.RELOAD_WAIT))
+                written.parameters()
+                        .values()
+                        .getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, "");
+        return commitsWait(instance, names, by.within(Configuration.RELOAD_WAIT))
                 ? OrderResult.DONE
                 : AFTER_CHECKPOINT;
     }
 
     private String synchronousNames(PostgresInstance instance) throws SQLException {
-        String names = SyncSetting.inForce(instance);
+        String names = configuration.synchronousNames();
         instance.checkpointer.sessionHas(names);
         return names;
     }
@@ -146,7 +149,7 @@ final class SynchronousNames {
             if (by.hasPassed()) {
                 return false;
             }
-            Thread.sleep(ConfigWriter.POLL);
+            Thread.sleep(POLL);
         }
         return true;
     }

@@ -218,7 +218,7 @@ public final class Promotion {
         // Apply role-specific configuration in the background, so that clients need not wait.
         configuring.request(() -> {
             archive.afterPromotion();
-            configuration.catchUp(instance);
+            configuration.catchUp();
         });
         return TaskResult.success();
     }

@@ -116,7 +116,8 @@ public final class ServerStart {
             return failed(obstacle, false);
         }
         TaskResult result =
-                configuration.startOrFallBack(instance, () -> attempt(instance, mode, by, fence));
+                configuration.startOrFallBack(
+                        memory.run.hasCrashed(), () -> attempt(instance, mode, by, fence));
         // A fallback that failed too has recorded its own error.
         if (result instanceof TaskResult.Failed(String problem, _)) {
             memory.run.failedToStart(problem);
@@ -130,6 +131,8 @@ public final class ServerStart {
             instance.store.beforeStart();
             ResentSegment.completeBeforeStart(instance.data);
             Parameters parameters = write(instance, mode);
+            instance.checkpointer.startsWith(
+                    parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ""));
             instance.logins.removeTemporaryRule();
             makeDirectories(instance, parameters);
             LockFiles locks = new LockFiles(instance.data, instance.postmaster);
@@ -165,7 +168,7 @@ public final class ServerStart {
             case Mode.Primary() -> {
                 archive.beforePrimaryStart();
                 memory.role.becomesPrimary();
-                yield configuration.writeForStart(instance, MemberRole.PRIMARY, null, false);
+                yield configuration.writeForStart(MemberRole.PRIMARY, null, false);
             }
             case Mode.Standby(Upstream upstream, boolean leading) -> {
                 ServerRole.Source source = new ServerRole.Source(upstream, leading);
@@ -183,7 +186,6 @@ public final class ServerStart {
                 }
                 memory.role.startsAsStandby(source);
                 yield configuration.writeForStart(
-                        instance,
                         source.role(),
                         RecoverySettings.standby(
                                 instance.settings,
@@ -195,11 +197,10 @@ public final class ServerStart {
             }
             case Mode.PointInTime(var recoveryConf) ->
                     configuration.writeForStart(
-                            instance,
                             MemberRole.REPLICA,
                             RecoverySettings.pointInTime(recoveryConf, version),
                             false);
-            case Mode.AsLeft() -> configuration.writeAsLeft(instance);
+            case Mode.AsLeft() -> configuration.writeAsLeft();
         };
     }
 

@@ -20,13 +20,13 @@ import java.util.TreeMap;
 /// @param unusable the cluster-wide parameters that have their default because their value, given
 ///   here, is invalid
 /// @param commands the recovery settings that a [CommandTrial] tries
-public record Candidate(
+record Candidate(
         ServerConfig config,
         List<String> problems,
         Map<String, String> unusable,
         Map<String, String> commands) {
 
-    public static Candidate of(
+    static Candidate of(
             ServerSettings settings, ClusterSettings cluster, PgVersion version, MemberRole role) {
         Parameters parameters = Parameters.configured(settings, version, role);
         Map<String, String> unusable = new TreeMap<>();

@@ -1,7 +1,11 @@
 package io.tamada.pg.config.trial;
 
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hba.HbaRules;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.LocalAddress;
@@ -27,7 +31,11 @@ final class ConfigTrial {
     /// The settings that decide who can connect.
     private static final Set<String> ACCESS = Set.of(ServerConfig.HBA, "hba_file", "ssl", SOCKETS);
 
-    private final PostgresInstance instance;
+    private final ServerSettings settings;
+    private final DataDirectory data;
+    private final Binaries binaries;
+    private final ConfigFiles files;
+    private final CommandRunner runner = new CommandRunner();
     private final @Nullable ServerConfig lastGood;
     private final Supplier<List<String>> members;
     private final Map<ServerConfig, TrialOutcome> outcomes = new HashMap<>();
@@ -36,10 +44,13 @@ final class ConfigTrial {
     /// @param lastGood null if there is nothing to keep instead of a change
     /// @param members returns the hosts of the other members
     ConfigTrial(
-            PostgresInstance instance,
+            ServerSettings settings,
             @Nullable ServerConfig lastGood,
             Supplier<List<String>> members) {
-        this.instance = instance;
+        this.settings = settings;
+        data = new DataDirectory(settings.dataDir);
+        binaries = new Binaries(() -> settings);
+        files = new ConfigFiles(() -> settings, data);
         this.lastGood = lastGood;
         this.members = members;
     }
@@ -48,11 +59,11 @@ final class ConfigTrial {
         List<String> corrections = new ArrayList<>(candidate.problems());
         ServerConfig valid = withValidValues(candidate, corrections);
         ServerConfig good = lastGood;
-        List<CommandTrial.Refusal> commands =
-                instance.settings.trialStart
-                        ? CommandTrial.refusals(instance, candidate.commands())
+        List<Verdict.Refusal> commands =
+                settings.trialStart
+                        ? CommandTrial.refusals(data, files, candidate.commands())
                         : List.of();
-        if (good == null || !instance.settings.trialStart) {
+        if (good == null || !settings.trialStart) {
             return new Verdict(
                     valid,
                     valid,
@@ -65,11 +76,11 @@ final class ConfigTrial {
                                     : "postgresql.trial_start is off"),
                     commands);
         }
-        List<Culprits.Rejection> rejections =
+        List<Verdict.Rejection> rejections =
                 Culprits.among(
                         valid.changesFrom(good), out -> objection(valid.with(out, good), good));
         ServerConfig accepted = valid;
-        for (Culprits.Rejection rejection : rejections) {
+        for (Verdict.Rejection rejection : rejections) {
             accepted = accepted.with(rejection.settings(), good);
         }
         TrialOutcome outcome = outcome(accepted);
@@ -106,8 +117,7 @@ final class ConfigTrial {
                 });
         ServerConfig config = candidate.config().with(kept);
         return config.withOnly(
-                new ParameterTrial(instance.binaries)
-                        .valid(config.parameters(), good, corrections));
+                new ParameterTrial(binaries).valid(config.parameters(), good, corrections));
     }
 
     private @Nullable String objection(ServerConfig config, ServerConfig good)
@@ -116,7 +126,7 @@ final class ConfigTrial {
                 && !failed.isLike(outcome(good))) {
             return "PostgreSQL rejects it: " + failed.reason();
         }
-        String violation = HostLimits.violation(instance, config, config.changesFrom(good));
+        String violation = HostLimits.violation(data, config, config.changesFrom(good));
         if (violation == null
                 && !Collections.disjoint(config.changesFrom(good), LoginTrial.NAMES)) {
             violation = loginFailure(config).orElse(null);
@@ -126,7 +136,7 @@ final class ConfigTrial {
 
     private Optional<String> loginFailure(ServerConfig config) throws InterruptedException {
         if (!logins.containsKey(config)) {
-            logins.put(config, Optional.ofNullable(LoginTrial.failure(instance, config)));
+            logins.put(config, Optional.ofNullable(LoginTrial.failure(settings, config)));
         }
         return logins.getOrDefault(config, Optional.empty());
     }
@@ -135,7 +145,6 @@ final class ConfigTrial {
         if (Collections.disjoint(config.changesFrom(good), ACCESS)) {
             return LockOuts.NONE;
         }
-        ServerSettings settings = instance.settings;
         List<String> hosts = new ArrayList<>(settings.connectAddress.hosts());
         hosts.addAll(members.get());
         return LockOuts.of(
@@ -144,7 +153,7 @@ final class ConfigTrial {
 
     private LockOuts.Rules rules(ServerConfig config) throws InterruptedException {
         return new LockOuts.Rules(
-                HbaRules.of(instance.files.effectiveHba(config)),
+                HbaRules.of(files.effectiveHba(config)),
                 outcome(config) instanceof TrialOutcome.Passed passed && passed.tlsOff(),
                 agentHost(config));
     }
@@ -153,16 +162,16 @@ final class ConfigTrial {
     /// not.
     private String agentHost(ServerConfig config) {
         String sockets = config.parameters().getOrDefault(SOCKETS, "/").strip();
-        return instance.logins.usesSocket(() -> instance.files.effectiveHba(config))
+        return Logins.of(settings).usesSocket(() -> files.effectiveHba(config))
                         && sockets.startsWith("/")
                 ? sockets
-                : LocalAddress.reachable(instance.settings.listen.host());
+                : LocalAddress.reachable(settings.listen.host());
     }
 
     private TrialOutcome outcome(ServerConfig config) throws InterruptedException {
         TrialOutcome outcome = outcomes.get(config);
         if (outcome == null) {
-            outcome = TrialStart.run(instance, config);
+            outcome = TrialStart.run(settings, binaries.version(runner), config);
             outcomes.put(config, outcome);
         }
         return outcome;

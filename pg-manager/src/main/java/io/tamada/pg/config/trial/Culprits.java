@@ -1,6 +1,6 @@
 package io.tamada.pg.config.trial;
 
-import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.config.trial.Verdict.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,15 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the changed settings that make a configuration fail, so that the other changes can take
 /// effect. Two settings that fail only together are both found.
-public final class Culprits {
-
-    /// Settings that stay out, and why.
-    public record Rejection(Set<String> settings, String reason) {
-
-        public String text() {
-            return ServerConfig.paths(settings) + ": " + reason;
-        }
-    }
+final class Culprits {
 
     /// Tries the configuration without some of its changes.
     interface Trial {

@@ -2,7 +2,6 @@ package io.tamada.pg.config.trial;
 
 import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +18,7 @@ final class HostLimits {
     /// @param changes only these settings are checked
     /// @return null if nothing is known to prevent a start
     static @Nullable String violation(
-            PostgresInstance instance, ServerConfig config, Set<String> changes) {
+            DataDirectory data, ServerConfig config, Set<String> changes) {
         Map<String, String> values = config.parameters();
         if (changes.contains("unix_socket_directories")) {
             for (String name : values.getOrDefault("unix_socket_directories", "").split(",", -1)) {
@@ -35,7 +34,7 @@ final class HostLimits {
                 && !mayCreateLog(Path.of(log))) {
             return notWritable(log);
         }
-        long slots = changes.contains("max_replication_slots") ? slots(instance.data) : 0;
+        long slots = changes.contains("max_replication_slots") ? slots(data) : 0;
         return slots > Values.integer(values.get("max_replication_slots")).orElse(slots)
                 ? "the server has "
                         + slots

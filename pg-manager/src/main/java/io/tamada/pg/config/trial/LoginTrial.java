@@ -3,11 +3,16 @@ package io.tamada.pg.config.trial;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
 import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.ScratchDirectory;
+import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -38,18 +43,18 @@ final class LoginTrial {
     private LoginTrial() {}
 
     /// @return why the login fails; null if it succeeds, or if the trial cannot tell
-    static @Nullable String failure(PostgresInstance instance, ServerConfig config)
+    static @Nullable String failure(ServerSettings settings, ServerConfig config)
             throws InterruptedException {
         if (NAMES.stream().allMatch(name -> config.parameters().getOrDefault(name, "").isBlank())) {
             return null;
         }
-        Path directory = null;
-        try {
-            directory = Files.createTempDirectory("tamada-trial-");
+        Binaries binaries = new Binaries(() -> settings);
+        try (ScratchDirectory scratch = ScratchDirectory.create("tamada-trial-")) {
+            Path directory = scratch.path();
             if (!new CommandRunner()
                     .run(
                             Command.of(
-                                    instance.binaries.path("initdb"),
+                                    binaries.path("initdb"),
                                     "-D",
                                     directory.toString(),
                                     "-N",
@@ -65,14 +70,15 @@ final class LoginTrial {
                     .succeeded()) {
                 return null;
             }
-            writeConf(instance, config, directory);
-            Process server = start(instance, directory);
+            writeConf(settings, binaries, config, directory);
+            Process server = start(binaries, directory);
             try {
                 return login(
-                        instance.logins.target(
-                                new ServerAddress(directory.toString(), "1"),
-                                new Credentials(USER, null, null, Map.of()),
-                                "postgres"),
+                        Logins.of(settings)
+                                .target(
+                                        new ServerAddress(directory.toString(), "1"),
+                                        new Credentials(USER, null, null, Map.of()),
+                                        "postgres"),
                         config,
                         server);
             } finally {
@@ -80,23 +86,21 @@ final class LoginTrial {
             }
         } catch (IOException | SQLException e) {
             return null;
-        } finally {
-            TrialStart.delete(directory);
         }
     }
 
     /// A session's library may depend on a shared one, and on its own parameters.
-    private static void writeConf(PostgresInstance instance, ServerConfig config, Path directory)
+    private static void writeConf(
+            ServerSettings settings, Binaries binaries, ServerConfig config, Path directory)
             throws IOException, InterruptedException {
+        DataDirectory data = new DataDirectory(settings.dataDir);
+        Programs programs = new Programs(data, binaries, new CommandRunner());
+        Path conf = new ConfigFiles(() -> settings, data).conf();
         Map<String, String> values = new TreeMap<>(config.parameters());
         values.keySet().removeIf(name -> !name.contains("."));
         for (String name : List.of("shared_preload_libraries", "dynamic_library_path")) {
             String value = config.parameters().get(name);
-            values.put(
-                    name,
-                    value != null
-                            ? value
-                            : instance.programs.configured(instance.files.conf(), name));
+            values.put(name, value != null ? value : programs.configured(conf, name));
         }
         values.values().removeIf(String::isEmpty);
         values.putAll(
@@ -120,14 +124,14 @@ final class LoginTrial {
         Files.writeString(directory.resolve("postgresql.conf"), text);
     }
 
-    private static Process start(PostgresInstance instance, Path directory) throws IOException {
+    private static Process start(Binaries binaries, Path directory) throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder(
                         "/bin/sh",
                         "-c",
                         SUPERVISOR,
                         "sh",
-                        instance.binaries.path("postgres"),
+                        binaries.path("postgres"),
                         "-D",
                         directory.toString());
         CommandRunner.filter(builder.environment());

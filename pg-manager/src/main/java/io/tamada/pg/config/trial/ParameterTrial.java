@@ -7,11 +7,10 @@ import io.tamada.pg.internal.ControlledParameter;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.ScratchDirectory;
 import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +22,7 @@ import java.util.TreeMap;
 /// Validates parameters with the installed server binary, in a temporary directory, before they are
 /// written to the real configuration. Only that binary knows the names, values, units and ranges of
 /// its version and build.
-public final class ParameterTrial {
+final class ParameterTrial {
 
     private static final System.Logger LOG = System.getLogger(ParameterTrial.class.getName());
 
@@ -43,7 +42,7 @@ public final class ParameterTrial {
     /// @param names the parameter on each line
     private record Draft(String text, List<String> names) {}
 
-    public ParameterTrial(Binaries binaries) {
+    ParameterTrial(Binaries binaries) {
         this.binaries = binaries;
     }
 
@@ -52,7 +51,7 @@ public final class ParameterTrial {
     /// is dropped. Returns all parameters if the binary cannot be run.
     ///
     /// @param problems receives a message for each value that was replaced or dropped
-    public Map<String, String> valid(
+    Map<String, String> valid(
             Map<String, String> asked, Map<String, String> lastGood, List<String> problems)
             throws InterruptedException {
         Map<String, String> accepted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -129,13 +128,9 @@ public final class ParameterTrial {
 
     /// Returns the server's error output for a configuration.
     private String read(String text) throws IOException, InterruptedException {
-        Path directory =
-                Files.createTempDirectory(
-                        "tamada-",
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwx------")));
-        Path conf = directory.resolve("postgresql.conf");
-        try {
+        try (ScratchDirectory scratch = ScratchDirectory.create("tamada-")) {
+            Path directory = scratch.path();
+            Path conf = directory.resolve("postgresql.conf");
             DurableFiles.write(conf, text, DurableFiles.OWNER_ONLY);
             // With -C, postgres reads its configuration and exits without starting.
             CommandResult result =
@@ -152,9 +147,6 @@ public final class ParameterTrial {
                 throw new IOException(result.problem("postgres"));
             }
             return result.err();
-        } finally {
-            Files.deleteIfExists(conf);
-            Files.deleteIfExists(directory);
         }
     }
 }

@@ -3,21 +3,19 @@ package io.tamada.pg.config.trial;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.ScratchDirectory;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.PgVersion;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,8 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// certificates and access rules, and the views `pg_file_settings` and `pg_hba_file_rules` show
 /// only files that are already installed.
 final class TrialStart {
-
-    private static final System.Logger LOG = System.getLogger(TrialStart.class.getName());
 
     /// These keep the trial away from the running server's addresses, files, log and memory. The
     /// values that they hide are validated by [ParameterTrial]. No background worker can start.
@@ -91,46 +87,43 @@ final class TrialStart {
             Pattern.compile(
                     "line (\\d+) of configuration file \"[^\"]*conf/(pg_hba|pg_ident)\\.conf\"");
 
-    private final PostgresInstance instance;
+    private final ServerSettings settings;
+    private final DataDirectory data;
+    private final Binaries binaries;
+    private final ConfigFiles files;
     private final PgVersion version;
     private final Path directory;
 
     /// Not the server's runner, whose commands count as the progress of a task.
     private final CommandRunner runner = new CommandRunner();
 
-    private TrialStart(PostgresInstance instance, PgVersion version, Path directory) {
-        this.instance = instance;
+    private TrialStart(ServerSettings settings, PgVersion version, Path directory) {
+        this.settings = settings;
         this.version = version;
         this.directory = directory;
+        data = new DataDirectory(settings.dataDir);
+        binaries = new Binaries(() -> settings);
+        files = new ConfigFiles(() -> settings, data);
     }
 
-    /// Tries a configuration with the binaries of an instance, even if its data has another
-    /// version.
-    static TrialOutcome run(PostgresInstance instance, ServerConfig config)
+    /// @param version that of the binaries, even if the data has another
+    static TrialOutcome run(ServerSettings settings, PgVersion version, ServerConfig config)
             throws InterruptedException {
-        PgVersion version = instance.binaries.version(instance.runner);
         if (!version.isKnown()) {
-            return new TrialOutcome.NotRun("could not run " + instance.binaries.path("postgres"));
+            return new TrialOutcome.NotRun(
+                    "could not run " + new Binaries(() -> settings).path("postgres"));
         }
-        Path directory = null;
-        try {
-            directory =
-                    Files.createTempDirectory(
-                            "tamada-trial-",
-                            PosixFilePermissions.asFileAttribute(
-                                    PosixFilePermissions.fromString("rwx------")));
-            return new TrialStart(instance, version, directory).run(config);
+        try (ScratchDirectory scratch = ScratchDirectory.create("tamada-trial-")) {
+            return new TrialStart(settings, version, scratch.path()).run(config);
         } catch (IOException e) {
             return new TrialOutcome.NotRun(e.toString());
-        } finally {
-            delete(directory);
         }
     }
 
     private TrialOutcome run(ServerConfig config) throws IOException, InterruptedException {
         prepareData();
-        Path hba = rules(instance.files.hba(), "hba_file", config.hba(), config);
-        Path ident = rules(instance.files.ident(), "ident_file", config.ident(), config);
+        Path hba = rules(files.hba(), "hba_file", config.hba(), config);
+        Path ident = rules(files.ident(), "ident_file", config.ident(), config);
         List<String> options = new ArrayList<>(ISOLATION);
         options.addAll(
                 List.of(
@@ -190,7 +183,7 @@ final class TrialStart {
 
     /// `bin_dir` may be relative to the agent's working directory.
     private String program(String name) {
-        String path = instance.binaries.path(name);
+        String path = binaries.path(name);
         return path.contains("/") ? Path.of(path).toAbsolutePath().toString() : path;
     }
 
@@ -199,7 +192,6 @@ final class TrialStart {
             Files.createDirectory(directory.resolve(name));
         }
         Files.writeString(directory.resolve("PG_VERSION"), version.majorText() + "\n");
-        DataDirectory data = instance.data;
         if (data.version().major() == version.major()) {
             Files.copy(data.file("global/pg_control"), directory.resolve("global/pg_control"));
         } else {
@@ -207,14 +199,14 @@ final class TrialStart {
         }
         if (data.hasData()) {
             // The other files may be certificates, which have relative paths by default.
-            List<Path> files = new ArrayList<>(data.foreignEntries());
-            files.add(data.file("postgresql.auto.conf"));
-            files.removeIf(file -> !Files.isRegularFile(file));
-            link(files, directory);
+            List<Path> others = new ArrayList<>(data.foreignEntries());
+            others.add(data.file("postgresql.auto.conf"));
+            others.removeIf(file -> !Files.isRegularFile(file));
+            link(others, directory);
         }
-        if (Files.isDirectory(instance.settings.configDir)) {
+        if (Files.isDirectory(settings.configDir)) {
             // Access rules may include the files next to them.
-            link(DataDirectory.entries(instance.settings.configDir), directory.resolve("conf"));
+            link(DataDirectory.entries(settings.configDir), directory.resolve("conf"));
         }
     }
 
@@ -249,10 +241,10 @@ final class TrialStart {
         Map<String, String> values = new TreeMap<>(config.parameters());
         values.replaceAll((name, value) ->
                 TLS_FILE.matcher(name).matches() && !value.isEmpty() && !value.startsWith("/")
-                        ? instance.data.root() + "/" + value
+                        ? data.root() + "/" + value
                         : value);
         StringBuilder text = new StringBuilder();
-        Path base = instance.files.included(config.customConf());
+        Path base = files.included(config.customConf());
         if (base != null) {
             text.append("include ").append(ConfigFiles.quoted(base.toString())).append('\n');
         }
@@ -310,23 +302,5 @@ final class TrialStart {
                                     "line " + m.group(1) + ": " + LockOuts.shown(line));
                         });
         return quoted.replace(directory + "/conf/", "").replace(directory + "/", "");
-    }
-
-    /// Links are removed, not followed.
-    static void delete(@Nullable Path directory) {
-        if (directory == null) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
-            }
-        } catch (IOException | UncheckedIOException e) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "Could not delete {0}: {1}",
-                    directory,
-                    e.toString());
-        }
     }
 }

@@ -2,11 +2,17 @@ package io.tamada.pg.config.trial;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.PgVersion;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -33,7 +39,7 @@ public final class Trials implements AutoCloseable {
     private record Question(
             Map<MemberRole, Candidate> candidates, String program, boolean trialStart) {}
 
-    private record Request(PostgresInstance instance, ClusterSettings cluster, Question question) {}
+    private record Request(ServerSettings settings, ClusterSettings cluster, Question question) {}
 
     /// @param delay the time until the trial is repeated, unless all verdicts are final
     private record Answer(
@@ -48,8 +54,16 @@ public final class Trials implements AutoCloseable {
         void decided(boolean installs) throws InterruptedException;
     }
 
+    /// Tells what stays in force instead of a rejected change.
+    public interface InForce {
+        /// @return null if there is nothing to keep
+        @Nullable ServerConfig get() throws InterruptedException;
+    }
+
     private final TimeSource time;
-    private final LastGood lastGood;
+    private final Supplier<ServerSettings> current;
+    private final Programs programs;
+    private final InForce inForce;
     private final Listener listener;
     private final Job worker;
     private volatile Supplier<List<String>> members = List::of;
@@ -63,10 +77,17 @@ public final class Trials implements AutoCloseable {
     private long answered;
     private boolean hasPassed;
 
-    public Trials(Background background, LastGood lastGood, Listener listener) {
+    public Trials(
+            Background background,
+            Supplier<ServerSettings> current,
+            Programs programs,
+            InForce inForce,
+            Listener listener) {
         time = background.time();
         worker = background.job("configuration-trial");
-        this.lastGood = lastGood;
+        this.current = current;
+        this.programs = programs;
+        this.inForce = inForce;
         this.listener = listener;
     }
 
@@ -74,15 +95,15 @@ public final class Trials implements AutoCloseable {
         members = hosts;
     }
 
-    /// Starts a trial unless these settings have had one.
+    /// Starts a trial unless the current settings have had one.
     ///
     /// @return true if their verdict is there; otherwise the listener is called when it is
-    public boolean submit(PostgresInstance instance, ClusterSettings cluster)
-            throws InterruptedException {
-        Question question = question(instance, cluster);
+    public boolean submit(ClusterSettings cluster) throws InterruptedException {
+        ServerSettings settings = current.get();
+        Question question = question(settings, programs.version(), cluster);
         synchronized (this) {
             Request before = latest;
-            latest = new Request(instance, cluster, question);
+            latest = new Request(settings, cluster, question);
             if (before == null || !before.question().equals(question)) {
                 repeat();
             }
@@ -90,17 +111,16 @@ public final class Trials implements AutoCloseable {
         }
     }
 
-    private static Question question(PostgresInstance instance, ClusterSettings cluster)
-            throws InterruptedException {
+    private static Question question(
+            ServerSettings settings, PgVersion version, ClusterSettings cluster) {
         Map<MemberRole, Candidate> candidates = new EnumMap<>(MemberRole.class);
-        PgVersion version = instance.programs.version();
         for (MemberRole role : ROLES) {
-            candidates.put(role, Candidate.of(instance.settings, cluster, version, role));
+            candidates.put(role, Candidate.of(settings, cluster, version, role));
         }
         return new Question(
                 candidates,
-                instance.binaries.path("postgres") + version,
-                instance.settings.trialStart);
+                new Binaries(() -> settings).path("postgres") + version,
+                settings.trialStart);
     }
 
     /// Tries the same settings again, because files may have changed.
@@ -160,20 +180,67 @@ public final class Trials implements AutoCloseable {
         return answer == null ? List.of() : List.copyOf(answer.verdicts().values());
     }
 
-    /// Whether trial starts are known to work on this host.
-    public synchronized boolean hasPassed() {
-        return hasPassed;
+    /// Returns what the user wants now, without any trial.
+    public ServerConfig untried(ClusterSettings cluster, MemberRole role)
+            throws InterruptedException {
+        return Candidate.of(current.get(), cluster, programs.version(), role).config();
+    }
+
+    /// Returns a standby's settings without the commands that have failed their trial.
+    public RecoverySettings usable(RecoverySettings wanted) {
+        Verdict verdict = verdict(MemberRole.REPLICA);
+        RecoverySettings result = wanted;
+        for (Verdict.Refusal refusal :
+                verdict == null ? List.<Verdict.Refusal>of() : verdict.refusedCommands()) {
+            if (refusal.command().equals(wanted.parameters().get(refusal.name()))) {
+                result =
+                        refusal.instead().isEmpty()
+                                ? result.without(refusal.name())
+                                : result.with(refusal.name(), refusal.instead());
+            }
+        }
+        return result;
+    }
+
+    /// Returns why the installed files would not start; null if that is not known. It is known only
+    /// where trial starts have worked before.
+    public synchronized @Nullable String failure(MemberRole role) {
+        Verdict verdict = verdict(role);
+        return verdict != null
+                        && hasPassed
+                        && verdict.outcome() instanceof TrialOutcome.Failed(String reason)
+                ? "PostgreSQL would fail to restart: " + reason
+                : null;
+    }
+
+    /// Returns why a restart would leave the pending changes unapplied; null if it would not.
+    public @Nullable String futility(MemberRole role, PendingRestart pending) {
+        Verdict verdict = verdict(role);
+        return verdict == null
+                ? null
+                : verdict.rejections().stream()
+                        .filter(r -> r.settings().stream().anyMatch(pending.reasons()::containsKey))
+                        .map(Verdict.Rejection::text)
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /// Whether a command begins with the name of a program that does not exist.
+    public boolean lacksProgram(String command) throws InterruptedException {
+        return CommandTrial.lacksProgram(new DataDirectory(current.get().dataDir), command);
     }
 
     /// Tries settings on the caller's thread, and installs nothing.
-    public Map<MemberRole, Verdict> check(PostgresInstance instance, ClusterSettings cluster)
+    ///
+    /// @param version what [Programs#version] says under these settings
+    public Map<MemberRole, Verdict> check(
+            ServerSettings settings, PgVersion version, ClusterSettings cluster)
             throws InterruptedException {
-        return judge(new Request(instance, cluster, question(instance, cluster)));
+        return judge(new Request(settings, cluster, question(settings, version, cluster)));
     }
 
     private Map<MemberRole, Verdict> judge(Request request) throws InterruptedException {
-        ConfigTrial trial =
-                new ConfigTrial(request.instance(), lastGood.inForce(request.instance()), members);
+        ConfigTrial trial = new ConfigTrial(request.settings(), inForce.get(), members);
         Map<Candidate, Verdict> distinct = new HashMap<>();
         Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);
         for (Map.Entry<MemberRole, Candidate> e : request.question().candidates().entrySet()) {

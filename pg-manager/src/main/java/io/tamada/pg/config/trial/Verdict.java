@@ -3,7 +3,7 @@ package io.tamada.pg.config.trial;
 import io.tamada.pg.settings.ServerConfig;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The result of a [ConfigTrial].
 ///
@@ -15,10 +15,35 @@ public record Verdict(
         ServerConfig wanted,
         ServerConfig accepted,
         List<String> corrections,
-        List<Culprits.Rejection> rejections,
+        List<Rejection> rejections,
         List<String> warnings,
         TrialOutcome outcome,
-        List<CommandTrial.Refusal> refusedCommands) {
+        List<Refusal> refusedCommands) {
+
+    /// Settings that stay out, and why.
+    public record Rejection(Set<String> settings, String reason) {
+
+        String text() {
+            return ServerConfig.paths(settings) + ": " + reason;
+        }
+    }
+
+    /// A command that stays out.
+    ///
+    /// @param instead the previous command; empty if there is none that works
+    public record Refusal(String name, String command, String instead) {
+
+        /// The command is not quoted, because it may contain a password.
+        Rejection rejection() {
+            return new Rejection(
+                    Set.of(name), "its program was not found or is not executable on this host");
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
 
     /// Whether another trial could not change anything, unless the host changes.
     boolean isFinal() {
@@ -27,9 +52,9 @@ public record Verdict(
                 && outcome instanceof TrialOutcome.Passed;
     }
 
-    Set<String> rejected() {
-        Set<String> all = new TreeSet<>();
-        rejections.forEach(rejection -> all.addAll(rejection.settings()));
-        return all;
+    /// Returns a message for each setting or command that stays out.
+    public Stream<String> rejectionTexts() {
+        return Stream.concat(rejections.stream(), refusedCommands.stream().map(Refusal::rejection))
+                .map(Rejection::text);
     }
 }

@@ -18,12 +18,19 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.config.file.RestoreGate;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.Parameters;
+import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.PgVersion;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -425,39 +432,89 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
-    @Tag("full")
-    void anotherVersionCanTryTheConfiguration() {
-        Path programs = Path.of(String.valueOf(UnpackedServer.settings("18").get("bin_dir")));
-        TestServer one = running(Map.of());
-        one.section.put(
-                "parameters",
-                parameters(
-                        Map.of(
-                                "old_snapshot_threshold",
-                                "1h",
-                                "shared_preload_libraries",
-                                "adminpack")));
+    void whatTheServerWouldRefuseIsNotWritten() throws Exception {
+        TestServer one = server("one");
+        Map<String, Object> parameters = new HashMap<>();
+        parameters.put("work_mem", "1kB");
+        parameters.put("wal_sync_method", "often");
+        parameters.put("jit", "perhaps");
+        parameters.put("statement_timeout", "5 parsecs");
+        parameters.put("shared_buffers", "99999999TB");
+        parameters.put("log_min_messages", "everything");
+        parameters.put("max_prepared_transactions", 300_000);
+        parameters.put("lc_messages", "Klingon");
+        parameters.put("no_such", "1");
+        parameters.put("archive_command", "two\nlines");
+        parameters.put("my.own", "it's fine");
+        parameters.put("zero_damaged_pages", "off");
+        parameters.put("deadlock_timeout", "2min");
+        one.section.put("parameters", parameters);
+        ServerSettings settings = one.site().settings;
+        Binaries binaries = new Binaries(() -> settings);
+        Parameters wanted =
+                Parameters.of(
+                        settings,
+                        new Parameters.Circumstances(
+                                binaries.version(new CommandRunner()),
+                                MemberRole.PRIMARY,
+                                "\"two\"",
+                                false,
+                                null));
 
-        OtherVersion.Findings found = trial(one, programs);
+        List<String> problems = new ArrayList<>();
+        Map<String, String> taken =
+                new ParameterTrial(binaries).valid(wanted.values(), Map.of(), problems);
 
-        assertThat(found.corrections())
-                .singleElement()
-                .asString()
-                .contains("old_snapshot_threshold");
-        assertThat(found.failures())
-                .singleElement()
-                .asString()
-                .contains("could not access file \"adminpack\"");
-        one.section.put("parameters", parameters(Map.of()));
-        assertThat(trial(one, programs).failures()).isEmpty();
+        assertThat(taken)
+                .containsEntry("work_mem", "64")
+                .containsEntry("max_prepared_transactions", "262143")
+                .containsEntry("my.own", "it's fine")
+                .containsEntry("archive_command", "two\nlines")
+                .containsEntry("deadlock_timeout", "2min")
+                .containsEntry("zero_damaged_pages", "off")
+                .containsEntry("synchronous_standby_names", "\"two\"")
+                .doesNotContainKeys(
+                        "wal_sync_method",
+                        "jit",
+                        "statement_timeout",
+                        "shared_buffers",
+                        "log_min_messages",
+                        "lc_messages",
+                        "no_such");
+        assertThat(problems)
+                .hasSize(9)
+                .anyMatch(
+                        p -> p.contains("parameters.work_mem: '1kB' is outside the valid range 64"))
+                .anyMatch(p ->
+                        p.contains(
+                                "parameters.wal_sync_method: 'often' is not allowed (Available values: "))
+                .anyMatch(p ->
+                        p.contains(
+                                "parameters.statement_timeout: '5 parsecs' is not allowed (Valid units"))
+                .anyMatch(p ->
+                        p.contains(
+                                "parameters.no_such: unrecognized configuration parameter: ignored"));
     }
 
-    private static OtherVersion.Findings trial(TestServer server, Path programs) {
-        try {
-            return OtherVersion.trial(server.site(), programs, MemberRole.PRIMARY);
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
+    @Test
+    @Tag("full")
+    void binariesOfAnotherVersionCanTryTheConfiguration() throws InterruptedException {
+        Path programs = Path.of(String.valueOf(UnpackedServer.settings("18").get("bin_dir")));
+        ServerSettings other = running(Map.of()).site().settings.withBinDir(programs);
+        PgVersion version = new Binaries(() -> other).version(new CommandRunner());
+        ServerConfig plain = new ServerConfig(Map.of(), null, null, null);
+
+        assertThat(TrialStart.run(other, version, plain)).isInstanceOf(TrialOutcome.Passed.class);
+        assertThat(
+                        TrialStart.run(
+                                other,
+                                version,
+                                plain.with(Map.of("shared_preload_libraries", "adminpack"))))
+                .isInstanceOfSatisfying(
+                        TrialOutcome.Failed.class,
+                        failed ->
+                                assertThat(failed.reason())
+                                        .contains("could not access file \"adminpack\""));
     }
 
     private static List<String> checked(TestServer server) throws InterruptedException {

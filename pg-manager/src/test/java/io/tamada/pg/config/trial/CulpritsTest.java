@@ -17,6 +17,6 @@ class CulpritsTest {
                                         "session_preload_libraries",
                                         "shared_preload_libraries"),
                                 out -> out.containsAll(bad) ? null : "no such library"))
-                .containsExactly(new Culprits.Rejection(bad, "no such library"));
+                .containsExactly(new Verdict.Rejection(bad, "no such library"));
     }
 }

@@ -1,6 +1,5 @@
-package io.tamada.pg.config;
+package io.tamada.pg.sql;
 
-import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,0 +1,200 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.PendingRestart;
+import io.tamada.ha.model.Problem;
+import io.tamada.pg.ConfigurationCheck;
+import io.tamada.pg.config.trial.TrialOutcome;
+import io.tamada.pg.config.trial.Trials;
+import io.tamada.pg.config.trial.Verdict;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.server.ServerAlarms;
+import io.tamada.pg.server.ServerRole;
+import io.tamada.pg.server.StartRecord;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.Parameters;
+import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.settings.ServerSettings;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Explains why settings are not used as the user wrote them, or would not be.
+final class ConfigReport {
+
+    private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
+
+    private volatile List<String> recoveryProblems = List.of();
+    private volatile List<Problem> logged = List.of();
+
+    private final Trials trials;
+    private final LastGood lastGood;
+    private final RunningParameters running;
+    private final Programs programs;
+    private final ServerRole role;
+
+    ConfigReport(
+            Trials trials,
+            LastGood lastGood,
+            RunningParameters running,
+            Programs programs,
+            ServerRole role) {
+        this.trials = trials;
+        this.lastGood = lastGood;
+        this.running = running;
+        this.programs = programs;
+        this.role = role;
+    }
+
+    /// Replaces the messages about the recovery settings.
+    void recoveryHas(List<String> problems) {
+        recoveryProblems = problems;
+        logNewProblems();
+    }
+
+    void logNewProblems() {
+        List<Problem> before = logged;
+        logged = problems();
+        logged.stream()
+                .filter(problem -> !before.contains(problem))
+                .forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem.text()));
+    }
+
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+
+        Verdict own = trials.verdict(role.current());
+        if (own != null) {
+            own.corrections().forEach(text -> problems.add(corrected(text)));
+        }
+        // A mistake in the settings of another role must not wait for a failover to be noticed.
+        rejections(trials.verdicts())
+                .forEach(text ->
+                        problems.add(
+                                ServerAlarms.CONFIGURATION_REJECTED.problem(
+                                        text,
+                                        "the previous value stays in force; correct it, or run tamadactl edit-config --undo")));
+        StartRecord.Fallback fallback = lastGood.fallback();
+        if (fallback != null) {
+            problems.add(
+                    ServerAlarms.CONFIGURATION_FALLBACK.problem(
+                            "running with the previous values of "
+                                    + ServerConfig.paths(fallback.settings())
+                                    + ", because with the new ones "
+                                    + fallback.reason(),
+                            "correct them, run tamadactl edit-config --undo, or remove the cause and restart this member"));
+        }
+        recoveryProblems.forEach(text -> problems.add(corrected(text)));
+        return problems;
+    }
+
+    private static Problem corrected(String text) {
+        return ServerAlarms.SETTING_REJECTED.problem(
+                text, "correct it with tamadactl edit-config or in the local file");
+    }
+
+    private static List<String> rejections(Collection<Verdict> verdicts) {
+        return verdicts.stream().flatMap(Verdict::rejectionTexts).distinct().toList();
+    }
+
+    private static List<String> objections(Collection<Verdict> verdicts) {
+        return Stream.concat(
+                        verdicts.stream().flatMap(v -> v.corrections().stream()),
+                        rejections(verdicts).stream())
+                .distinct()
+                .toList();
+    }
+
+    /// Tries settings without installing them.
+    ///
+    /// @param role the one for which the files are written now
+    ConfigurationCheck check(ServerSettings settings, ClusterSettings cluster, MemberRole role)
+            throws InterruptedException {
+        Programs theirs =
+                new Programs(
+                        new DataDirectory(settings.dataDir),
+                        new Binaries(() -> settings),
+                        new CommandRunner());
+        Map<MemberRole, Verdict> all = trials.check(settings, theirs.version(), cluster);
+        Verdict own = Objects.requireNonNull(all.get(role.isPrimary() ? MemberRole.PRIMARY : role));
+        List<String> rejected = new ArrayList<>(objections(all.values()));
+        List<String> known = new ArrayList<>(objections(trials.verdicts()));
+        List<String> warnings =
+                new ArrayList<>(
+                        all.values().stream()
+                                .flatMap(v -> v.warnings().stream())
+                                .distinct()
+                                .toList());
+        StartRecord.Fallback fallback = lastGood.fallback();
+        if (fallback != null && fallback.appliesTo(own.accepted())) {
+            String text = ServerConfig.paths(fallback.settings()) + ": " + fallback.reason();
+            rejected.add(text);
+            known.add(text);
+        }
+        String obstacle = theirs.obstacle();
+        if (obstacle != null) {
+            rejected.add(obstacle);
+            known.addAll(Stream.ofNullable(programs.obstacle()).toList());
+        }
+        switch (own.outcome()) {
+            case TrialOutcome.Passed _ -> {}
+            case TrialOutcome.NotRun(String problem) ->
+                    warnings.add("only single values were checked: " + problem);
+            case TrialOutcome.Failed(String reason) ->
+                    warnings.add("the present configuration fails a trial start too: " + reason);
+        }
+        rejected.addAll(harmful(cluster, own.accepted()));
+        ServerConfig present =
+                Optional.ofNullable(trials.verdict(role)).map(Verdict::accepted).orElse(null);
+        if (present != null) {
+            known.addAll(harmful(cluster, present));
+        }
+        known.retainAll(rejected);
+        return new ConfigurationCheck(rejected, known, warnings, restart(own.accepted()));
+    }
+
+    /// Returns the mistakes that a member installs all the same, because the previous value might
+    /// weaken durability or archiving.
+    private List<String> harmful(ClusterSettings cluster, ServerConfig config)
+            throws InterruptedException {
+        List<String> found = new ArrayList<>();
+        if (trials.lacksProgram(config.parameters().getOrDefault("archive_command", ""))) {
+            found.add(
+                    "postgresql.parameters.archive_command: its program was not found on this host");
+        }
+        String names = config.parameters().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, "");
+        try {
+            if (!names.isBlank()
+                    && !cluster.replication().isSynchronous()
+                    && running.commitsWouldWait(names)) {
+                found.add(
+                        ServerConfig.paths(SyncSetting.NAME)
+                                + ": every commit would wait, because too few standbys of '"
+                                + names
+                                + "' are connected");
+            }
+        } catch (SQLException e) {
+            // Only a running primary can tell.
+        }
+        return found;
+    }
+
+    private PendingRestart restart(ServerConfig config) throws InterruptedException {
+        ServerConfig present = lastGood.inForce();
+        try {
+            return present == null || !running.exists()
+                    ? PendingRestart.NONE
+                    : running.pending(config.parameters(), config.changesFrom(present));
+        } catch (SQLException e) {
+            return PendingRestart.NONE;
+        }
+    }
+}

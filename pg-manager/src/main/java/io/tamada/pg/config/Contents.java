@@ -1,0 +1,95 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.PendingRestart;
+import io.tamada.pg.archive.Archive;
+import io.tamada.pg.config.trial.Trials;
+import io.tamada.pg.config.trial.Verdict;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.settings.Parameters;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.PgVersion;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Derives the [Content] of the files from the user's settings and the policy's orders. Never waits
+/// for a trial.
+final class Contents {
+
+    private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
+
+    private final Supplier<ServerSettings> current;
+    private final Programs programs;
+    private final ControlFile controlFile;
+    private final OrderedSettings ordered;
+    private final Trials trials;
+    private final LastGood lastGood;
+    private final SyncSetting sync;
+    private final ConfigReport report;
+
+    Contents(
+            Supplier<ServerSettings> current,
+            Programs programs,
+            ControlFile controlFile,
+            OrderedSettings ordered,
+            Trials trials,
+            LastGood lastGood,
+            SyncSetting sync,
+            ConfigReport report) {
+        this.current = current;
+        this.programs = programs;
+        this.controlFile = controlFile;
+        this.ordered = ordered;
+        this.trials = trials;
+        this.lastGood = lastGood;
+        this.sync = sync;
+        this.report = report;
+    }
+
+    Content of(MemberRole role, boolean standby) throws IOException, InterruptedException {
+        return of(role, standby, standby ? controlFile.recent(CONTROL_WAIT) : null);
+    }
+
+    /// @param control in recovery, limits must be at least those of the server that wrote the WAL
+    Content of(MemberRole role, boolean standby, ControlFile.@Nullable Read control)
+            throws IOException, InterruptedException {
+        ServerSettings settings = current.get();
+        ClusterSettings cluster = ordered.cluster();
+        PgVersion version = programs.version();
+        Verdict verdict = trials.verdict(role);
+        ConfigPlan.Write choice =
+                verdict == null
+                        ? ConfigPlan.beforeTrial(trials.untried(cluster, role), lastGood.inForce())
+                        : lastGood.install(verdict);
+        // A standby removes old segments whether or not they are archived.
+        boolean keepsWal =
+                standby && Archive.needsWal(new DataDirectory(settings.dataDir), settings.name);
+        ServerConfig config =
+                keepsWal ? choice.config().with(Archive.retention(version)) : choice.config();
+        Parameters parameters =
+                new Parameters(config.parameters(), PendingRestart.NONE, List.of())
+                        .under(
+                                new Parameters.Circumstances(
+                                        version,
+                                        role,
+                                        sync.wanted(standby),
+                                        ordered.now().feedbackNeeded(),
+                                        control == null ? null : control.values()));
+        report.recoveryHas(standby ? RecoverySettings.problems(settings, cluster) : List.of());
+        return new Content(
+                settings,
+                version,
+                choice,
+                StandbySlots.managed(parameters, cluster, version),
+                keepsWal);
+    }
+}

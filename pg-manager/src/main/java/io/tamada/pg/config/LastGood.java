@@ -1,0 +1,135 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.model.PendingRestart;
+import io.tamada.pg.config.ConfigPlan.Write;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.config.trial.Verdict;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.StartRecord;
+import io.tamada.pg.server.StartRecord.Fallback;
+import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.settings.ServerSettings;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers the configuration that is installed and the one that was last in effect, which
+/// [ConfigPlan] needs. It alone writes the [StartRecord].
+final class LastGood {
+
+    /// Null until settings that have a verdict are installed.
+    private volatile @Nullable Write installed;
+
+    private @Nullable ServerConfig launched;
+
+    /// Its fallback is on disk only after the server has started with it.
+    private volatile @Nullable StartRecord record;
+
+    /// What a stored fallback holds back although it must not, as 0.2.0 did. The files still have
+    /// it.
+    private @Nullable Fallback lifted;
+
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final ConfigFiles files;
+    private final Postmaster postmaster;
+    private final Programs programs;
+
+    LastGood(
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            ConfigFiles files,
+            Postmaster postmaster,
+            Programs programs) {
+        this.settings = settings;
+        this.data = data;
+        this.files = files;
+        this.postmaster = postmaster;
+        this.programs = programs;
+    }
+
+    /// Returns null if this member's server has never run.
+    synchronized @Nullable StartRecord record() throws InterruptedException {
+        if (record == null) {
+            StartRecord stored = StartRecord.read(data, settings.get().name);
+            Fallback wide = stored == null ? null : stored.fallback();
+            if (stored != null && wide != null) {
+                Set<String> startupOnly = programs.startupParameters();
+                Predicate<String> allowed = name -> ConfigPlan.isRestorable(name, startupOnly);
+                lifted = wide.only(allowed.negate());
+                stored = new StartRecord(stored.started(), wide.only(allowed));
+            }
+            record = stored;
+        }
+        return record;
+    }
+
+    /// Returns what stays in force instead of a rejected change. Returns null if this member's
+    /// server has never run, because the files are then those of `initdb` or of another member.
+    synchronized @Nullable ServerConfig inForce() throws InterruptedException {
+        if (record() == null && postmaster.find() == null) {
+            return null;
+        }
+        Write now = installed;
+        if (now != null) {
+            return now.config();
+        }
+        ServerConfig written = files.readConfig();
+        return lifted == null ? written : written.with(lifted.settings(), lifted.failed());
+    }
+
+    @Nullable Write installed() {
+        return installed;
+    }
+
+    @Nullable Fallback fallback() {
+        StartRecord now = record;
+        return now == null ? null : now.fallback();
+    }
+
+    /// Returns what to write after this verdict.
+    synchronized Write install(Verdict verdict) throws InterruptedException {
+        StartRecord last = record();
+        Write write = ConfigPlan.afterTrial(verdict.wanted(), verdict.accepted(), last);
+        if (last != null && last.fallback() != null && write.fallback() == null) {
+            save(new StartRecord(last.started(), null));
+        }
+        installed = write;
+        return write;
+    }
+
+    /// A server is about to read the installed configuration.
+    synchronized void launches() {
+        Write now = installed;
+        launched = now == null ? null : now.config();
+    }
+
+    /// The server that was last launched accepts connections.
+    synchronized void started() {
+        if (launched != null) {
+            save(new StartRecord(launched, fallback()));
+        }
+    }
+
+    /// Records what the running server has in effect, whoever has started it.
+    synchronized void running(PendingRestart pending) {
+        Write now = installed;
+        if (now != null) {
+            save(new StartRecord(ConfigPlan.inEffect(now, pending), fallback()));
+        }
+    }
+
+    private void save(StartRecord next) {
+        record = next;
+        next.write(data, settings.get().name);
+    }
+
+    /// Replaces the fallback for the next start.
+    synchronized void use(@Nullable Fallback fallback) {
+        StartRecord now = record;
+        record = now == null ? null : new StartRecord(now.started(), fallback);
+    }
+}

@@ -1,0 +1,81 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.model.Problem;
+import io.tamada.pg.config.trial.Trials;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.server.ServerAlarms;
+import io.tamada.pg.server.ServerRole;
+import io.tamada.pg.sql.KeptSession;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out, while the server runs, whether it would start again.
+final class RestartCheck {
+
+    private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
+
+    /// Why the running server would fail to restart; null if no problem is known.
+    private volatile @Nullable String obstacle;
+
+    private final DataDirectory data;
+    private final Supplier<@Nullable String> unwritable;
+    private final Programs programs;
+    private final KeptSession sql;
+    private final Trials trials;
+    private final ServerRole role;
+
+    RestartCheck(
+            DataDirectory data,
+            Supplier<@Nullable String> unwritable,
+            Programs programs,
+            KeptSession sql,
+            Trials trials,
+            ServerRole role) {
+        this.data = data;
+        this.unwritable = unwritable;
+        this.programs = programs;
+        this.sql = sql;
+        this.trials = trials;
+        this.role = role;
+    }
+
+    /// Returns why the running server certainly cannot restart. Logs and reports that, or else the
+    /// failure of a trial start.
+    @Nullable String check() throws InterruptedException {
+        String certain = programs.obstacle();
+        if (certain == null) {
+            certain = unwritable.get();
+        }
+        if (certain == null) {
+            certain = PreloadedLibraries.missing(sql, data.root());
+        }
+        String found = certain != null ? certain : trials.failure(role.current());
+        if (found != null && !found.equals(obstacle)) {
+            LOG.log(System.Logger.Level.WARNING, found);
+        }
+        obstacle = found;
+        return certain;
+    }
+
+    /// Checks whether a known obstacle is still there.
+    void recheck() throws InterruptedException {
+        if (obstacle != null) {
+            check();
+        }
+    }
+
+    void serverStarts() {
+        obstacle = null;
+    }
+
+    List<Problem> problems() {
+        String text = obstacle;
+        return text == null
+                ? List.of()
+                : List.of(
+                        ServerAlarms.RESTART_WOULD_FAIL.problem(
+                                text, "correct this before the next restart"));
+    }
+}
