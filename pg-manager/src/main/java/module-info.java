@@ -30,6 +30,8 @@ module io.tamada.pg {
             io.tamada.simulator;
     exports io.tamada.pg.replication to
             io.tamada.simulator;
+    exports io.tamada.pg.task to
+            io.tamada.simulator;
     exports io.tamada.pg.health to
             io.tamada.simulator;
     exports io.tamada.pg.rewind to

@@ -34,6 +34,8 @@ import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.data.DataLocation;
 import io.tamada.pg.data.DataState;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.health.ClosedStandbyProbe;
 import io.tamada.pg.health.HealthWatch;
 import io.tamada.pg.health.MissingWalDetector;
@@ -46,6 +48,7 @@ import io.tamada.pg.health.StorageProbe;
 import io.tamada.pg.health.WalSpace;
 import io.tamada.pg.hooks.Callbacks;
 import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.hooks.TaskScripts;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
@@ -58,6 +61,7 @@ import io.tamada.pg.rewind.DivergenceCheck;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.PublishedAddress;
+import io.tamada.pg.server.ServerEvents;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
@@ -66,8 +70,13 @@ import io.tamada.pg.source.LastUpstream;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.task.Promotion;
 import io.tamada.pg.task.PromotionCheckpoint;
+import io.tamada.pg.task.ReplayBlockers;
 import io.tamada.pg.task.ReplayRelease;
+import io.tamada.pg.task.ServerStop;
+import io.tamada.pg.task.Shutdown;
+import io.tamada.pg.task.ShutdownCheckpoints;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
@@ -191,7 +200,6 @@ public final class PostgresManager implements PostgresControl {
         background = new Background(time);
         standbys = new StandbyWatch(background, session, changes);
         flushes = background.job("copy-mark");
-        replayRelease = new ReplayRelease(background);
         firstLocation = DataLocation.of(settings.dataDir);
         current = settings;
         instance = new PostgresInstance(() -> current, runner, actions, session, memory.creation);
@@ -211,7 +219,11 @@ public final class PostgresManager implements PostgresControl {
 
         health = new HealthWatch(background, memory, walDetector, changes, () -> instance);
 
-        checkpoint = new PromotionCheckpoint(background, changes);
+        checkpoint =
+                new PromotionCheckpoint(
+                        background, instance.postmaster, instance.logins, session, changes);
+        replayRelease = new ReplayRelease(background, session, replayBlockers());
+        TaskScripts taskScripts = new TaskScripts(() -> current, runner);
         archive =
                 new Archive(
                         background,
@@ -272,7 +284,48 @@ public final class PostgresManager implements PostgresControl {
                         replication,
                         archive,
                         divergedWal,
-                        target);
+                        new ServerStop(
+                                () -> current,
+                                instance.postmaster,
+                                new ShutdownCheckpoints(
+                                        time,
+                                        instance.data,
+                                        instance.control,
+                                        instance.postmaster,
+                                        instance.logins,
+                                        session,
+                                        actions),
+                                new Shutdown(
+                                        time,
+                                        instance.data,
+                                        instance.control,
+                                        instance.postmaster,
+                                        session,
+                                        actions,
+                                        changes,
+                                        memory.taskProblems),
+                                taskScripts,
+                                archive,
+                                new ServerEvents(memory.run, memory.role, callbacks, changes)),
+                        new Promotion(
+                                background,
+                                memory,
+                                configuration,
+                                changes,
+                                target,
+                                archive,
+                                taskScripts,
+                                replayBlockers()));
+    }
+
+    private ReplayBlockers replayBlockers() {
+        return new ReplayBlockers(
+                time,
+                instance.data,
+                instance.postmaster,
+                session,
+                new WalRecords(instance.data, instance.binaries, runner),
+                actions);
     }
 
     private @Nullable ServerSettings overDynamic(ClusterSettings cluster) {
@@ -666,10 +719,10 @@ public final class PostgresManager implements PostgresControl {
             case PostgresOrder.SyncSlots(var plan) -> replication.syncSlots(plan, by);
             case PostgresOrder.ProveSlots proof -> replication.proveSlots(proof);
             case PostgresOrder.StartCheckpoint() -> {
-                checkpoint.start(now);
+                checkpoint.start();
                 yield OrderResult.DONE;
             }
-            case PostgresOrder.ResumeReplay() -> replayRelease.resume(now);
+            case PostgresOrder.ResumeReplay() -> replayRelease.resume();
             case PostgresOrder.AssumeRole(var role) -> configuration.assumeRole(role, by);
         };
     }

@@ -29,7 +29,6 @@ import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.task.Promotion;
 import io.tamada.pg.task.ServerStart;
 import io.tamada.pg.task.ServerStop;
-import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +59,8 @@ final class Tasks {
             Replication replication,
             Archive archive,
             DivergedWal diverged,
-            TargetTimeline target) {
+            ServerStop stop,
+            Promotion promotion) {
         time = background.time();
         settling = background.job("settle-server");
         this.archive = archive;
@@ -68,8 +68,8 @@ final class Tasks {
         this.configuration = configuration;
         this.callbacks = callbacks;
         start = new ServerStart(time, memory, configuration, changes, archive);
-        stop = new ServerStop(time, memory, changes, callbacks, archive);
-        promotion = new Promotion(background, memory, configuration, changes, target, archive);
+        this.stop = stop;
+        this.promotion = promotion;
         bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);
         cloning = new Cloning(memory, callbacks, diverged);
         rewind = new Rewind(memory, stop, archive, diverged);
@@ -113,7 +113,7 @@ final class Tasks {
                             fence);
             case PostgresTask.Stop order -> {
                 ServerStop.How how = ServerStop.How.of(order);
-                TaskResult stopped = stop.halt(instance, how, progress);
+                TaskResult stopped = stop.halt(how, progress);
                 if (stopped.succeeded()) {
                     callbacks.steppedDown();
                 }
@@ -305,7 +305,6 @@ final class Tasks {
 
         TaskResult stopped =
                 stop.stop(
-                        instance,
                         new ServerStop.How(
                                 PostgresTask.Stop.Mode.FAST,
                                 true,
@@ -364,7 +363,6 @@ final class Tasks {
         }
         TaskResult stopped =
                 stop.stop(
-                        instance,
                         new ServerStop.How(
                                 PostgresTask.Stop.Mode.IMMEDIATE,
                                 false,
@@ -400,7 +398,6 @@ final class Tasks {
         Upstream upstream = memory.role.upstream();
         TaskResult stopped =
                 stop.stop(
-                        instance,
                         new ServerStop.How(PostgresTask.Stop.Mode.FAST, true, null, true),
                         progress);
         if (!stopped.succeeded()) {

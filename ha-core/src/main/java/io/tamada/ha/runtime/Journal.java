@@ -110,10 +110,12 @@ final class Journal {
         }
     }
 
-    /// Records a drop, kill or deletion. A failure that repeats itself is recorded once.
+    /// Records a drop, kill or deletion. A repetition is recorded once, if the action has failed or
+    /// nothing else has happened.
     synchronized void note(Instant at, ServerAction action) {
         counts.merge(action.id(), 1L, Long::sum);
-        if (action.equals(lastActions.put(action.id(), action)) && action.failure() != null) {
+        if (action.equals(lastActions.put(action.id(), action))
+                && (action.failure() != null || entries.getLast().rule().equals(action.id()))) {
             return;
         }
         String outcome = action.failure() == null ? "done" : "failed: " + action.failure();
@@ -130,6 +132,12 @@ final class Journal {
                         Map.of());
         add(entries, entry, MOST);
         last = null;
+        LOG.log(
+                System.Logger.Level.WARNING,
+                () ->
+                        "%s (%s): %s [rule=%s]"
+                                .formatted(
+                                        entry.decision(), action.because(), outcome, action.id()));
         try {
             sink.noteAction(entry);
         } catch (RuntimeException | Error e) {

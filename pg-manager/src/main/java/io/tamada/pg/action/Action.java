@@ -58,6 +58,27 @@ public enum Action {
             "no synchronous standby is required any more, but a checkpoint delays that change"),
 
     // Stops and promotions.
+    END_AUTOVACUUM(
+            InPause.ALLOWED,
+            "end autovacuum workers",
+            "before the checkpoints that precede a stop"),
+    END_BLOCKING_SENDERS(
+            InPause.ALLOWED,
+            "end WAL senders",
+            "a fast shutdown has waited for their consumers or standbys for 2 to 5 s"),
+    END_ARCHIVER(
+            InPause.ALLOWED,
+            "end the archiver",
+            "it delays a restart or a switchover by 3 s, and its WAL is archived later"),
+    ESCALATE_SHUTDOWN(
+            InPause.ALLOWED,
+            "change to an immediate shutdown",
+            "a fast shutdown has timed out, or makes no progress"),
+    KILL_SERVER(InPause.ALLOWED, "kill the server", "an immediate shutdown has timed out"),
+    END_REPLAY_BLOCKERS(
+            InPause.ALLOWED,
+            "end sessions of a standby",
+            "replay waits for their queries, and commits or a promotion wait for replay"),
 
     // The configuration.
     ;

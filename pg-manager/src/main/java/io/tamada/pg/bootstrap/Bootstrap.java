@@ -274,7 +274,6 @@ public final class Bootstrap {
         }
         TaskResult stopped =
                 stop.stop(
-                        instance,
                         new ServerStop.How(
                                 PostgresTask.Stop.Mode.IMMEDIATE,
                                 false,

@@ -105,7 +105,6 @@ public final class Rewind {
         }
         TaskResult stopped =
                 stop.stop(
-                        instance,
                         new ServerStop.How(PostgresTask.Stop.Mode.FAST, false, null, true),
                         progress);
         if (!stopped.succeeded()) {

@@ -52,7 +52,11 @@ public final class KeptSession implements AutoCloseable {
 
     /// The first column of the first row; null when there is none.
     public @Nullable String one(String sql) throws SQLException {
-        return call(open -> Optional.ofNullable(Sql.one(open, sql))).orElse(null);
+        return one(WAIT, sql);
+    }
+
+    public @Nullable String one(Duration atMost, String sql) throws SQLException {
+        return call(atMost, open -> Optional.ofNullable(Sql.one(open, sql))).orElse(null);
     }
 
     public void execute(String sql) throws SQLException {

@@ -11,18 +11,17 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.archive.PromotionArchive;
 import io.tamada.pg.config.Configuration;
+import io.tamada.pg.hooks.TaskScripts;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
-import io.tamada.pg.os.Command;
-import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.Signal;
+import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRuntimeState;
-import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.timeline.ResentSegment;
 import io.tamada.pg.timeline.TargetTimeline;
@@ -41,9 +40,6 @@ public final class Promotion {
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Duration REPLAY_POLL = Duration.ofMillis(100);
 
-    /// `max_standby_streaming_delay` may be unlimited.
-    private static final Duration CONFLICT_WAIT = Duration.ofSeconds(2);
-
     private final TimeSource time;
     private final Job configuring;
     private final ServerRuntimeState memory;
@@ -51,6 +47,8 @@ public final class Promotion {
     private final Changes changes;
     private final TargetTimeline target;
     private final Archive archive;
+    private final TaskScripts scripts;
+    private final ReplayBlockers blockers;
 
     /// Restarts the standby without an upstream.
     @FunctionalInterface
@@ -64,7 +62,11 @@ public final class Promotion {
             Configuration configuration,
             Changes changes,
             TargetTimeline target,
-            Archive archive) {
+            Archive archive,
+            TaskScripts scripts,
+            ReplayBlockers blockers) {
+        this.scripts = scripts;
+        this.blockers = blockers;
         this.target = target;
         this.archive = archive;
         time = background.time();
@@ -82,9 +84,9 @@ public final class Promotion {
             Restart restart)
             throws InterruptedException {
 
-        TaskResult.Failed refused = prePromote(instance, progress);
-        if (refused != null) {
-            return refused;
+        String failure = scripts.prePromote(progress);
+        if (failure != null) {
+            return new TaskResult.Failed(failure + ": not promoted", false);
         }
 
         try (PromotionArchive.Wait wait = archive.beginPromotion(instance.closed)) {
@@ -101,7 +103,7 @@ public final class Promotion {
                         "could not restart the standby on its own timeline: not promoted", true);
             }
             wait.open();
-            refused = order(instance, task.lease());
+            TaskResult.Failed refused = order(instance, task.lease());
             if (refused != null) {
                 return refused;
             }
@@ -133,7 +135,7 @@ public final class Promotion {
                 if (!wait.mayDeliver()) {
                     return restart.run().succeeded();
                 }
-                Thread.sleep(REPLAY_POLL);
+                Wait.pause(REPLAY_POLL);
             }
             return true;
         } finally {
@@ -184,20 +186,19 @@ public final class Promotion {
             configuration.changeRole(MemberRole.PROMOTED);
             ProgressMeter meter =
                     ProgressMeter.ofWork(time, () -> ServerProcesses.startup(instance.postmaster));
-            Deadline conflicts = Deadline.after(time, CONFLICT_WAIT);
-            ReplayBlockers blockers = new ReplayBlockers(time);
+            Deadline conflicts = Deadline.after(time, BlockerPlan.AT_PROMOTION);
             while (inRecovery(instance)) {
                 wait.enforce();
                 if (conflicts.hasPassed() && instance.data.version().atLeast(100_000)) {
-                    endConflicts(instance, blockers);
-                    conflicts = Deadline.after(time, ReplayBlockers.INTERVAL);
+                    endConflicts(instance);
+                    conflicts = Deadline.after(time, BlockerPlan.INTERVAL);
                 }
                 if (meter.hasStalledFor(timeout)) {
                     wanted = true;
                     return new TaskResult.Failed(
                             "promotion timed out: PostgreSQL is still in recovery", true);
                 }
-                Thread.sleep(POLL);
+                Wait.pause(POLL);
             }
             wanted = true;
             return promoted(instance);
@@ -234,10 +235,9 @@ public final class Promotion {
         }
     }
 
-    private static void endConflicts(PostgresInstance instance, ReplayBlockers blockers)
-            throws SQLException, InterruptedException {
+    private void endConflicts(PostgresInstance instance) throws SQLException, InterruptedException {
         try {
-            boolean _ = blockers.end(instance);
+            boolean _ = blockers.end();
         } catch (SQLException e) {
             if (!refusesQueries(instance, e)) {
                 throw e;
@@ -250,21 +250,5 @@ public final class Promotion {
     private static boolean refusesQueries(PostgresInstance instance, SQLException e) {
         Postmaster.Running running = Sql.isStarting(e) ? instance.postmaster.find() : null;
         return running != null && !running.file().status().equals("stopping");
-    }
-
-    private static TaskResult.@Nullable Failed prePromote(
-            PostgresInstance instance, TaskProgress progress) throws InterruptedException {
-        String script = instance.settings.prePromote;
-        if (script == null || script.isBlank()) {
-            return null;
-        }
-        progress.detail("pre_promote");
-        CommandResult result =
-                instance.runner.run(
-                        Command.of(ShellWords.split(script)).ofUser("postgresql.pre_promote"),
-                        instance.settings.startTimeout);
-        return result.succeeded()
-                ? null
-                : new TaskResult.Failed(result.problem("pre_promote") + ": not promoted", false);
     }
 }

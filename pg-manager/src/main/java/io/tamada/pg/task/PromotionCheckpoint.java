@@ -2,14 +2,16 @@ package io.tamada.pg.task;
 
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Checkpoint;
+import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerProcesses;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,35 +32,45 @@ public final class PromotionCheckpoint {
     private final TimeSource time;
     private final Changes changes;
     private final Job job;
+    private final Postmaster postmaster;
+    private final Logins logins;
+    private final KeptSession sql;
     private volatile boolean stalled;
 
-    public PromotionCheckpoint(Background background, Changes changes) {
+    public PromotionCheckpoint(
+            Background background,
+            Postmaster postmaster,
+            Logins logins,
+            KeptSession sql,
+            Changes changes) {
+        this.postmaster = postmaster;
+        this.logins = logins;
+        this.sql = sql;
         time = background.time();
         this.changes = changes;
         job = background.job("promotion-checkpoint");
     }
 
     /// Returns immediately.
-    public void start(PostgresInstance instance) {
-        job.poll(Duration.ZERO, () -> run(instance));
+    public void start() {
+        job.poll(Duration.ZERO, this::run);
     }
 
-    private void run(PostgresInstance instance) throws InterruptedException {
+    private void run() throws InterruptedException {
         boolean done = false;
         try {
             ProgressMeter meter =
-                    ProgressMeter.ofWork(
-                            time, () -> ServerProcesses.checkpointer(instance.postmaster));
+                    ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(postmaster));
             done =
                     Checkpoint.run(
-                            instance.logins.local(),
+                            logins.local(),
                             null,
                             () -> {
                                 stalled = meter.hasStalledFor(STALL);
                                 return false;
                             });
             if (!done) {
-                instance.sql.execute(REQUEST_ONLY);
+                sql.execute(REQUEST_ONLY);
             }
         } catch (SQLException e) {
             LOG.log(

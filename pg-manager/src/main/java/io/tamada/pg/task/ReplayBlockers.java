@@ -2,34 +2,31 @@ package io.tamada.pg.task;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.action.Action;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.action.Effects;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalRecords;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.ConflictingQueries;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.task.BlockerPlan.Step;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Ends the sessions for which a standby's replay waits. PostgreSQL does not name them, but
+/// Carries out a [BlockerPlan]. PostgreSQL does not name the sessions for which replay waits, but
 /// `pg_locks` shows who holds a lock, and the next WAL record shows which snapshots are too old.
-///
-/// Nothing shows who pins a buffer, or which transaction had such a snapshot earlier. If replay
-/// stays at one record, the oldest transactions of its database therefore end, twice as many each
-/// time.
 ///
 /// Not thread-safe.
 public final class ReplayBlockers {
-    /// How often to call [#end].
-    public static final Duration INTERVAL = Duration.ofMillis(100);
-
-    /// The startup process looks at least once a second whether a transaction has ended.
-    private static final Duration NOTICED = Duration.ofMillis(1200);
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
@@ -51,65 +48,89 @@ public final class ReplayBlockers {
     private static final String IN_TRANSACTION =
             "pid IN (SELECT pid FROM pg_locks WHERE locktype = 'virtualxid' AND granted)";
 
-    /// The record at which replay waits.
-    ///
-    /// @param ending the process IDs of the sessions that were last told to end, with commas
-    /// @param guesses how many transactions end when the deadline passes
-    private record Wait(
-            String position, String record, String ending, Deadline until, long guesses) {}
-
     private final TimeSource time;
-    private @Nullable Wait wait;
+    private final DataDirectory data;
+    private final Postmaster postmaster;
+    private final KeptSession sql;
+    private final WalRecords records;
+    private final Actions actions;
+    private @Nullable BlockerPlan plan;
 
-    public ReplayBlockers(TimeSource time) {
+    /// The description of the record at which replay waits.
+    private String record = "";
+
+    /// The PIDs of the sessions that were last told to end.
+    private List<String> ending = List.of();
+
+    public ReplayBlockers(
+            TimeSource time,
+            DataDirectory data,
+            Postmaster postmaster,
+            KeptSession sql,
+            WalRecords records,
+            Actions actions) {
         this.time = time;
+        this.data = data;
+        this.postmaster = postmaster;
+        this.sql = sql;
+        this.records = records;
+        this.actions = actions;
     }
 
     /// Takes the next step.
     ///
     /// @return false if replay waits for no query
-    public boolean end(PostgresInstance instance) throws SQLException, InterruptedException {
+    boolean end() throws SQLException, InterruptedException {
         String position =
-                instance.sql.one(
-                        "SELECT pg_last_wal_replay_lsn()::text WHERE " + ConflictingQueries.EXIST);
+                sql.one("SELECT pg_last_wal_replay_lsn()::text WHERE " + ConflictingQueries.EXIST);
         if (position == null) {
             return false;
         }
-        Wait now = wait;
-        if (now == null || !now.position().equals(position)) {
-            now =
-                    new Wait(
-                            position,
-                            recordAt(instance, Lsn.parse(position)),
-                            "",
-                            Deadline.after(time, NOTICED),
-                            1);
+        BlockerPlan now = BlockerPlan.at(position, plan, time.nanos());
+        if (!now.equals(plan)) {
+            record = recordAt(Lsn.parse(position));
+            ending = List.of();
+            plan = now;
         }
-        // A session that is slow to exit is found again, and no other is guessed meanwhile.
-        String known =
-                "%s OR %s OR pid = ANY ('{%s}')"
-                        .formatted(HOLDS_LOCK, hasOldSnapshot(now.record()), now.ending());
-        String ending = terminate(instance, now, known, Long.MAX_VALUE);
-        long guesses = now.guesses();
-        if (ending == null && now.until().hasPassed() && hasLooked(instance)) {
-            ending = terminate(instance, now, IN_TRANSACTION, guesses);
-            guesses = Math.min(guesses * 2, Integer.MAX_VALUE);
+        String identified =
+                sessions(
+                        position,
+                        "%s OR %s OR pid = ANY ('{%s}')"
+                                .formatted(
+                                        HOLDS_LOCK,
+                                        hasOldSnapshot(record),
+                                        String.join(",", ending)),
+                        Long.MAX_VALUE);
+        Step step =
+                now.next(
+                        new BlockerPlan.Facts(
+                                sql.one(identified) != null, hasLooked(), time.nanos()));
+        List<String> ended =
+                switch (step) {
+                    case Step.Wait() -> List.of();
+                    case Step.EndIdentified() ->
+                            terminate(identified, "replay waits for them at " + position);
+                    case Step.EndOldest(long count) ->
+                            terminate(
+                                    sessions(position, IN_TRANSACTION, count),
+                                    "replay waits at %s for an unknown session, and these have the oldest transactions"
+                                            .formatted(position));
+                };
+        if (!ended.isEmpty()) {
+            ending = ended;
+            plan = now.after(step, time.nanos());
         }
-        wait =
-                ending == null
-                        ? now
-                        : new Wait(
-                                position,
-                                now.record(),
-                                ending,
-                                Deadline.after(time, NOTICED),
-                                guesses);
         return true;
     }
 
+    private List<String> terminate(String sessions, String why) throws SQLException {
+        return actions.perform(
+                Action.END_REPLAY_BLOCKERS, why, Effects.terminate(sql::one, sessions));
+    }
+
     /// On a busy host, the startup process may still wait for a CPU when its time has come.
-    private static boolean hasLooked(PostgresInstance instance) {
-        OsProcess startup = ServerProcesses.listedStartup(instance.postmaster);
+    private boolean hasLooked() {
+        OsProcess startup = ServerProcesses.listedStartup(postmaster);
         return startup == null || startup.isSleeping();
     }
 
@@ -122,34 +143,27 @@ public final class ReplayBlockers {
                 : "false";
     }
 
-    /// @return the process IDs of those sessions, with commas; null if there was none
-    private static @Nullable String terminate(
-            PostgresInstance instance, Wait at, String condition, long most) throws SQLException {
-        Matcher database = DATABASE.matcher(at.record());
-        String sql =
-                """
-                SELECT string_agg(pid::text, ',') FILTER (WHERE pg_terminate_backend(pid)) FROM (SELECT pid FROM pg_stat_activity
-                  WHERE backend_type = 'client backend' AND pid <> pg_backend_pid() AND pg_last_wal_replay_lsn() = '%s' AND %s AND (%s)
-                  ORDER BY pid IN (SELECT pid FROM pg_locks WHERE locktype = 'relation') DESC, xact_start, age(backend_xmin) DESC NULLS LAST LIMIT %s) chosen\
-                """
-                        .formatted(
-                                at.position(),
-                                database.find() ? "datid = " + database.group(1) : "true",
-                                condition,
-                                most);
-        return instance.sql.one(sql);
+    /// Returns a query for the PIDs of sessions, which finds none once replay has moved on.
+    private String sessions(String position, String condition, long most) {
+        Matcher database = DATABASE.matcher(record);
+        return """
+        SELECT pid FROM pg_stat_activity
+          WHERE backend_type = 'client backend' AND pid <> pg_backend_pid() AND pg_last_wal_replay_lsn() = '%s' AND %s AND (%s)
+          ORDER BY pid IN (SELECT pid FROM pg_locks WHERE locktype = 'relation') DESC, xact_start, age(backend_xmin) DESC NULLS LAST LIMIT %s\
+        """
+                .formatted(
+                        position,
+                        database.find() ? "datid = " + database.group(1) : "true",
+                        condition,
+                        most);
     }
 
     /// Returns an empty description if the record cannot be read.
-    private static String recordAt(PostgresInstance instance, Lsn position)
-            throws SQLException, InterruptedException {
+    private String recordAt(Lsn position) throws SQLException, InterruptedException {
         int checkpointed =
                 Integer.parseInt(
-                        String.valueOf(
-                                instance.sql.one(
-                                        "SELECT timeline_id FROM pg_control_checkpoint()")));
-        int timeline = new HistoryFiles(instance.data).timelineAt(position, checkpointed);
-        return new WalRecords(instance.data, instance.binaries, instance.runner)
-                .describe(Timeline.of(timeline), position, READ_TIMEOUT);
+                        String.valueOf(sql.one("SELECT timeline_id FROM pg_control_checkpoint()")));
+        int timeline = new HistoryFiles(data).timelineAt(position, checkpointed);
+        return records.describe(Timeline.of(timeline), position, READ_TIMEOUT);
     }
 }

@@ -3,10 +3,11 @@ package io.tamada.pg.task;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.Wait;
 import io.tamada.pg.sql.ConflictingQueries;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -21,21 +22,23 @@ public final class ReplayRelease {
 
     private final TimeSource time;
     private final Job job;
+    private final KeptSession sql;
     private final ReplayBlockers blockers;
 
-    public ReplayRelease(Background background) {
+    public ReplayRelease(Background background, KeptSession sql, ReplayBlockers blockers) {
+        this.sql = sql;
         time = background.time();
         job = background.job("replay-blockers");
-        blockers = new ReplayBlockers(time);
+        this.blockers = blockers;
     }
 
     /// Ends the sessions that are in the way in the background.
-    public OrderResult resume(PostgresInstance instance) {
+    public OrderResult resume() {
         try {
-            boolean blocked = "t".equals(instance.sql.one("SELECT " + ConflictingQueries.EXIST));
-            instance.sql.execute("SELECT pg_wal_replay_resume()");
+            boolean blocked = "t".equals(sql.one("SELECT " + ConflictingQueries.EXIST));
+            sql.execute("SELECT pg_wal_replay_resume()");
             if (blocked) {
-                job.poll(Duration.ZERO, () -> endBlockers(instance));
+                job.poll(Duration.ZERO, this::endBlockers);
             }
             return OrderResult.DONE;
         } catch (SQLException e) {
@@ -43,14 +46,14 @@ public final class ReplayRelease {
         }
     }
 
-    private void endBlockers(PostgresInstance instance) throws SQLException, InterruptedException {
+    private void endBlockers() throws SQLException, InterruptedException {
         Deadline order = Deadline.after(time, ORDER_LASTS);
         Deadline quiet = order.within(NEXT_CONFLICT);
         do {
-            if (blockers.end(instance)) {
+            if (blockers.end()) {
                 quiet = order.within(NEXT_CONFLICT);
             }
-            Thread.sleep(ReplayBlockers.INTERVAL);
+            Wait.pause(BlockerPlan.INTERVAL);
         } while (!quiet.hasPassed());
     }
 }

@@ -6,6 +6,7 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
+import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
@@ -92,13 +93,20 @@ class ReplayBlockersTest extends ServerFixture {
                                     ? "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'"
                                     : "SELECT " + Sql.one(blocker, "SELECT pg_backend_pid()"));
             ManualTime time = new ManualTime();
-            ReplayBlockers blockers = new ReplayBlockers(time);
             PostgresInstance site = standby.site();
+            ReplayBlockers blockers =
+                    new ReplayBlockers(
+                            time,
+                            site.data,
+                            site.postmaster,
+                            site.sql,
+                            new WalRecords(site.data, site.binaries, site.runner),
+                            site.actions);
             slow.signal(Signal.STOP);
             try {
                 TestServer.awaitTrue("the suspension", () -> !slow.isSleeping());
                 for (int i = 0; i < 20; i++) {
-                    assertThat(blockers.end(site)).isTrue();
+                    assertThat(blockers.end()).isTrue();
                     time.advance(Duration.ofSeconds(2));
                 }
             } finally {
