@@ -2,6 +2,7 @@ package io.tamada.simulator;
 
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.invariant.BeliefsAreChecked;
+import io.tamada.simulator.invariant.BystandersStay;
 import io.tamada.simulator.invariant.GainedRoleIsAnnounced;
 import io.tamada.simulator.invariant.GuardIsLastResort;
 import io.tamada.simulator.invariant.GuardStandsDown;
@@ -50,6 +51,7 @@ public final class Invariants {
                         new OneBootstrap(judgement),
                         new ServingPrimaryStays(judgement, faults::isQuiet),
                         new WaitsEnd(judgement),
+                        new BystandersStay(judgement),
                         new TextsAreComplete(judgement),
                         new PauseIsHonored(judgement),
                         new StandbyClusterIsReadOnly(judgement),

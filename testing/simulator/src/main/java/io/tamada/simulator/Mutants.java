@@ -99,6 +99,15 @@ public final class Mutants {
                             "copy-keeps-its-vote",
                             "it needs commits that the leader has not published; ReplacedDataTest catches it"),
                     Map.entry(
+                            "shutdown-never-escalates",
+                            "random faults end before the limit; StopPlansTest catches it"),
+                    Map.entry(
+                            "senders-block-shutdown",
+                            "it only prolongs an outage; StopPlansTest catches it"),
+                    Map.entry(
+                            "pinned-buffer-holds-replay",
+                            "random reports pin no buffer; StopPlansTest catches it"),
+                    Map.entry(
                             "obstacles-unseen",
                             "it needs a standby without its watchdog; RelaxedRulesTest catches it"));
 
@@ -143,6 +152,7 @@ public final class Mutants {
         all.addAll(RelaxedMutants.all());
         all.addAll(ReplicationMutants.all());
         all.addAll(ArchiveMutants.all());
+        all.addAll(StopMutants.all());
         return List.copyOf(all);
     }
 

@@ -94,8 +94,7 @@ public final class WaitsEnd extends Watching {
 
     private static boolean isStuck(PostgresServer server, HaStatus status) {
         return status.storeReachable()
-                && status.task() == null
-                && (server.has(Obstruction.POSTMASTER_HANGS)
+                && ((status.task() == null && server.has(Obstruction.POSTMASTER_HANGS))
                         || server.phase() == PostgresServer.Phase.STOPPING);
     }
 }

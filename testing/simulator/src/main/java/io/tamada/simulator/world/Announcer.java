@@ -53,6 +53,11 @@ record Announcer(List<WorldObserver> observers) implements WorldObserver {
     }
 
     @Override
+    public void bystanderEnded(PostgresServer standby, boolean blockerIsVisible) {
+        observers.forEach(o -> o.bystanderEnded(standby, blockerIsVisible));
+    }
+
+    @Override
     public void stopsServing(PostgresServer server) {
         observers.forEach(o -> o.stopsServing(server));
     }

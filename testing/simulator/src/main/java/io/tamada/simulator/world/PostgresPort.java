@@ -21,7 +21,9 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.time.Deadline;
+import io.tamada.pg.action.Actions;
 import io.tamada.pg.health.FailedConnection;
 import io.tamada.simulator.baton.Reply;
 import io.tamada.simulator.world.PostgresServer.Phase;
@@ -40,7 +42,11 @@ public final class PostgresPort implements PostgresControl {
     private final Machine machine;
     private final PostgresServer server;
     private final PostgresTasks tasks;
+    private final Shutdowns shutdowns;
+    private final Blockers blockers;
     private final Scripts scripts;
+    private boolean paused;
+    private final Actions actions = new Actions(() -> paused);
     private boolean stopAsked;
     private boolean sawItRunning;
     private @Nullable Long silentSince;
@@ -54,6 +60,8 @@ public final class PostgresPort implements PostgresControl {
         this.machine = machine;
         this.server = machine.postgres();
         this.scripts = new Scripts(machine);
+        this.shutdowns = new Shutdowns(world, server, actions);
+        this.blockers = new Blockers(world, server, actions);
         this.tasks = new PostgresTasks(world, machine, this);
     }
 
@@ -79,6 +87,14 @@ public final class PostgresPort implements PostgresControl {
     @Override
     public void expectArchiveNeed(ArchiveNeed need) {
         server.restoreCommand().expect(need);
+    }
+
+    public Shutdowns shutdowns() {
+        return shutdowns;
+    }
+
+    public Blockers blockers() {
+        return blockers;
     }
 
     void stopIsAsked(boolean asked) {
@@ -278,13 +294,14 @@ public final class PostgresPort implements PostgresControl {
             case PostgresOrder.SetSynchronousStandbys(String value) ->
                     server.setSynchronousStandbys(value);
             case PostgresOrder.StartCheckpoint() -> server.startCheckpoint();
-            case PostgresOrder.ResumeReplay() -> server.endConflict();
+            case PostgresOrder.ResumeReplay() -> blockers.endAfter(Duration.ZERO);
             case PostgresOrder.SyncSlots(SlotPlan plan) -> {
                 WalDisk disk = server.walDisk();
                 Slots.sync(data, plan, disk == null ? data.position : disk.redo());
             }
             case PostgresOrder.AssumeRole(MemberRole role) -> scripts.assume(role);
-            case PostgresOrder.Configure _, PostgresOrder.ProveSlots _ -> {
+            case PostgresOrder.Configure(var cluster) -> paused = cluster.paused();
+            case PostgresOrder.ProveSlots _ -> {
                 // No effect in the simulation.
             }
         }
@@ -344,6 +361,11 @@ public final class PostgresPort implements PostgresControl {
         }
         scripts.stopped();
         return server.phase() == Phase.DOWN;
+    }
+
+    @Override
+    public Subscription onAction(Consumer<ServerAction> journal) {
+        return actions.reportTo(journal);
     }
 
     @Override

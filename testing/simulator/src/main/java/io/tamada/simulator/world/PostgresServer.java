@@ -24,9 +24,6 @@ public final class PostgresServer {
     static final long MILLIS = 1_000_000L;
     static final long SECONDS = 1000 * MILLIS;
 
-    /// The agent terminates the WAL senders that keep a shutdown waiting for this long.
-    private static final long SENDERS_BLOCK = 5 * SECONDS;
-
     static final int CHECKPOINT_BYTES = 104;
 
     public enum Phase {
@@ -65,6 +62,7 @@ public final class PostgresServer {
     private final List<Runnable> listeners = new ArrayList<>();
     private Reply<Boolean> change;
     private long slowNanos;
+    private long shutdownNanos;
     private final Replay replay;
     private final RestoreCommand restoreCommand;
 
@@ -478,9 +476,35 @@ public final class PostgresServer {
         }
     }
 
+    /// Makes the report hold a buffer pin instead of a snapshot, which no view shows.
+    public void pinBuffer() {
+        replay.pin();
+    }
+
+    boolean waitsForQuery() {
+        return (phase == Phase.STANDBY || phase == Phase.PROMOTING) && replay.hasConflict();
+    }
+
+    /// Ends the oldest transactions. The report is younger than the others.
+    ///
+    /// @param report whether to end the report in any case
+    /// @return the names of their sessions
+    List<String> endSessions(long oldest, boolean report) {
+        List<String> ended = new ArrayList<>();
+        while (ended.size() < oldest && replay.endBystander()) {
+            machine.oracle().bystanderEnded(this, !replay.isPinned());
+            ended.add("bystander");
+        }
+        if (report || ended.size() < oldest) {
+            endConflict();
+            ended.add("report");
+        }
+        return ended;
+    }
+
     /// Ends the query for which recovery waits, if there is one.
-    void endConflict() {
-        if ((phase == Phase.STANDBY || phase == Phase.PROMOTING) && replay.hasConflict()) {
+    private void endConflict() {
+        if (waitsForQuery()) {
             world.note(machine, "postgres", () -> "the conflicting query ends");
             replay.endQuery();
             followFrom(data().upstream);
@@ -813,6 +837,7 @@ public final class PostgresServer {
                         d.shutdown =
                                 new ControlData.Shutdown(
                                         Lsn.of(d.checkpoint), Lsn.of(d.checkpoint));
+                        shutdownNanos = world.scheduler().nowNanos();
                         d.append(CHECKPOINT_BYTES);
                         d.state = ControlData.State.SHUT_DOWN;
                         checkpointNow();
@@ -823,13 +848,26 @@ public final class PostgresServer {
                     tellAgent();
                     followers.forEach(Replication::pump);
                     exitIfShipped();
-                    later(SENDERS_BLOCK, this::terminateSenders);
                 });
     }
 
-    private void terminateSenders() {
-        if (machine.agent() != null) {
-            List.copyOf(followers).forEach(Replication::closeAtSource);
+    /// Whether a shutdown writes its checkpoint, or sends WAL that a standby reads.
+    boolean worksOnShutdown() {
+        return !hung
+                && (shutdownCheckpointNanos() == null
+                        ? !has(Obstruction.SHUTDOWN_BLOCKED)
+                        : followers.stream().anyMatch(Replication::isSending));
+    }
+
+    /// When this run has written its shutdown checkpoint; null if it has not.
+    @Nullable Long shutdownCheckpointNanos() {
+        return data == null || data.shutdown == null ? null : shutdownNanos;
+    }
+
+    /// SIGTERM, which a suspended process does not handle.
+    void endSender(Replication sender) {
+        if (!hung) {
+            sender.closeAtSource();
         }
     }
 

@@ -5,8 +5,10 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.task.BlockerPlan;
 import io.tamada.simulator.baton.Reply;
 import io.tamada.simulator.world.PostgresServer.Phase;
 import java.time.Duration;
@@ -18,7 +20,6 @@ final class PostgresTasks {
 
     private static final long MILLIS = 1_000_000L;
     private static final long SECONDS = 1000 * MILLIS;
-    private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
     private static final String NO_ANSWER = "the source is unreachable";
 
     /// Late in a segment of 16 MB, so that sending it again takes time.
@@ -156,8 +157,8 @@ final class PostgresTasks {
 
     private TaskResult stop(PostgresTask.Stop stop) throws InterruptedException {
         port.stopIsAsked(true);
-        if (stop.mode() == PostgresTask.Stop.Mode.IMMEDIATE) {
-            halt();
+        if (stop.mode() == Mode.IMMEDIATE) {
+            shutDown(Mode.IMMEDIATE, stop.timeout(), false);
             return TaskResult.success();
         }
         if (stop.reason() == PostgresTask.Stop.Reason.SWITCHOVER
@@ -170,38 +171,27 @@ final class PostgresTasks {
                 server.checkpointNow();
             }
         }
-        server.stopFast();
-        awaitShutdown(stop.timeout() == null ? Duration.ofHours(1) : stop.timeout());
+        shutDown(
+                Mode.FAST,
+                stop.timeout(),
+                stop.reason() == PostgresTask.Stop.Reason.DEMOTE_CLUSTER);
         return TaskResult.success();
     }
 
-    /// Escalates a fast shutdown to an immediate one if it times out or makes no progress.
-    private void awaitShutdown(Duration timeout) throws InterruptedException {
-        long end = limit(timeout);
-        while (!awaitServer(
-                () -> server.phase() == Phase.DOWN, Math.min(end, limit(STALL_LIMIT)))) {
-            if (world.scheduler().nowNanos() >= end
-                    || server.isHung()
-                    || server.has(Obstruction.SHUTDOWN_BLOCKED)) {
-                halt();
-            }
-        }
+    private void shutDown(Mode mode, @Nullable Duration timeout, boolean toAnotherSite)
+            throws InterruptedException {
+        port.stopIsAsked(true);
+        port.shutdowns().run(mode, timeout, toAnotherSite);
     }
 
     private void halt() throws InterruptedException {
-        port.stopIsAsked(true);
-        server.stopImmediately();
-        if (!awaitServer(() -> server.phase() == Phase.DOWN, limit(Duration.ofSeconds(1)))) {
-            server.crash();
-        }
+        shutDown(Mode.IMMEDIATE, null, false);
     }
 
     private TaskResult restart(@Nullable Upstream upstream, Duration timeout)
             throws InterruptedException {
         boolean standby = server.hasData() && server.data().standbySignal;
-        port.stopIsAsked(true);
-        server.stopFast();
-        awaitShutdown(Duration.ofHours(1));
+        shutDown(Mode.FAST, null, false);
         if (upstream != null && server.hasData()) {
             server.data().upstream = upstream;
         }
@@ -223,9 +213,7 @@ final class PostgresTasks {
         promote.skipped()
                 .forEach(t -> data.newestTimeline = Math.max(data.newestTimeline, t.value()));
         port.completeResentSegment();
-        if (server.replay().hasConflict()) {
-            machine.in(2 * SECONDS, server::endConflict);
-        }
+        port.blockers().endAfter(BlockerPlan.AT_PROMOTION);
         server.promote();
         try {
             // The timeout applies only while the promotion makes no progress.
@@ -289,9 +277,7 @@ final class PostgresTasks {
 
     private TaskResult rewind(Upstream source) throws InterruptedException {
         if (server.phase() != Phase.DOWN) {
-            port.stopIsAsked(true);
-            server.stopFast();
-            awaitShutdown(Duration.ofHours(1));
+            shutDown(Mode.FAST, null, false);
         }
         PostgresServer from = reachable(source);
         if (from == null || from.phase() != Phase.PRIMARY) {

@@ -15,6 +15,11 @@ final class Replay {
     /// When the WAL that has been received will have been applied.
     private long busyUntilNanos;
 
+    private boolean pinned;
+
+    /// The transactions that are older than that query, and conflict with nothing.
+    private int bystanders;
+
     private long slowness = 1;
 
     Replay(World world, PostgresServer server) {
@@ -88,7 +93,22 @@ final class Replay {
     void beginQuery() {
         if (heldAt == null) {
             heldAt = server.data().position;
+            pinned = false;
+            bystanders = 2;
         }
+    }
+
+    void pin() {
+        pinned = true;
+    }
+
+    boolean isPinned() {
+        return pinned;
+    }
+
+    /// @return false if none is left
+    boolean endBystander() {
+        return bystanders-- > 0;
     }
 
     void endQuery() {

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class Replication {
 
     private static final long MILLIS = 1_000_000L;
+    private static final long SOCKET_BYTES = 200_000;
 
     private final World world;
     final PostgresServer source;
@@ -152,6 +153,15 @@ final class Replication {
                                 pump();
                             }
                         });
+    }
+
+    boolean isSending() {
+        return inFlight && reachesStandby();
+    }
+
+    /// Whether the sender waits for room in its socket.
+    boolean isUnread() {
+        return !reachesStandby() && source.data().position - confirmed > SOCKET_BYTES;
     }
 
     private boolean reachesStandby() {

@@ -24,6 +24,9 @@ public interface WorldObserver {
     /// A primary is stopped, or has crashed.
     default void stopsServing(PostgresServer server) {}
 
+    /// The agent has ended a session for which a standby's replay did not wait.
+    default void bystanderEnded(PostgresServer standby, boolean blockerIsVisible) {}
+
     /// A server is started on this data.
     default void starting(PostgresServer server, DataDirectory data) {}
 

@@ -1,0 +1,65 @@
+package io.tamada.simulator;
+
+import io.tamada.ha.port.PostgresControl;
+import io.tamada.pg.task.BlockerPlan;
+import io.tamada.pg.task.StopPlan;
+import io.tamada.simulator.world.PostgresPort;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Engines with a fault in the plan for a shutdown, or for the sessions in the way of replay.
+final class StopMutants {
+
+    private record Planted(String name, String sentence, Consumer<PostgresPort> plant)
+            implements Variant {
+        @Override
+        public PostgresControl postgres(PostgresControl server) {
+            plant.accept((PostgresPort) server);
+            return server;
+        }
+    }
+
+    private StopMutants() {}
+
+    static List<Variant> all() {
+        return List.of(
+                new Planted(
+                        "shutdown-never-escalates",
+                        "a fast shutdown may stall for ever",
+                        port ->
+                                port.shutdowns()
+                                        .plant((plan, facts) ->
+                                                without(
+                                                        StopPlan.Step.Escalate.class,
+                                                        plan.next(facts)))),
+                new Planted(
+                        "senders-block-shutdown",
+                        "a shutdown waits for a standby that does not read",
+                        port ->
+                                port.shutdowns()
+                                        .plant((plan, facts) ->
+                                                without(
+                                                        StopPlan.Step.EndSenders.class,
+                                                        plan.next(facts)))),
+                new Planted(
+                        "ends-oldest-sessions-first",
+                        "the oldest transactions end although the one in the way is known",
+                        port ->
+                                port.blockers()
+                                        .plant((plan, _) ->
+                                                new BlockerPlan.Step.EndOldest(plan.guesses()))),
+                new Planted(
+                        "pinned-buffer-holds-replay",
+                        "only sessions that are known to be in the way end",
+                        port ->
+                                port.blockers()
+                                        .plant((plan, facts) ->
+                                                facts.identified()
+                                                        ? plan.next(facts)
+                                                        : new BlockerPlan.Step.Wait())));
+    }
+
+    private static List<StopPlan.Step> without(Class<?> kind, List<StopPlan.Step> steps) {
+        return steps.stream().filter(step -> !kind.isInstance(step)).toList();
+    }
+}
