@@ -136,7 +136,7 @@ public final class Logins {
                 false,
                 ANSWER_TIMEOUT,
                 STATEMENT_TIMEOUT,
-                SessionOptions.againstTriggers(data.version().number(), clients.isSuperuser(role)));
+                SessionOptions.ofVersion(data.version().number(), clients.isSuperuser(role)));
     }
 
     /// Returns the connection target with which a standby streams.

@@ -24,8 +24,6 @@ public final class SessionOptions {
     /// Returns the further options that keep a login trigger from blocking the session. Only a
     /// superuser may turn triggers off. For the other roles, what a trigger writes does not wait
     /// for a standby.
-    ///
-    /// @param version `server_version_num`; 0 if it is unknown
     public static String againstTriggers(int version, boolean superuser) {
         if (!superuser || version == 0) {
             return " -c synchronous_commit=local";
@@ -35,8 +33,15 @@ public final class SessionOptions {
 
     /// Returns `PGOPTIONS` for a tool, which may be idle or in one transaction for long.
     public static String ofTool(int version, boolean superuser) {
-        return of(Duration.ZERO)
-                + againstTriggers(version, superuser)
+        return of(Duration.ZERO) + ofVersion(version, superuser);
+    }
+
+    /// Returns the options that depend on the version and the role. A short timeout could end the
+    /// session before its first statement has turned it off.
+    ///
+    /// @param version `server_version_num`; 0 if it is unknown
+    public static String ofVersion(int version, boolean superuser) {
+        return againstTriggers(version, superuser)
                 + (version >= 140_000 ? " -c idle_session_timeout=0" : "")
                 + (version >= 170_000 ? " -c transaction_timeout=0" : "");
     }

@@ -227,7 +227,7 @@ public final class Sql {
         }
     }
 
-    /// Earlier versions would refuse these as connection options.
+    /// The version of the server may have been unknown, and earlier ones refuse these as options.
     private static void disableNewerTimeouts(Connection connection) throws SQLException {
         int major = connection.getMetaData().getDatabaseMajorVersion();
         if (major >= 14) {
