@@ -32,9 +32,6 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.Configuration;
-import io.tamada.pg.data.DataLocation;
-import io.tamada.pg.data.DataState;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.health.ClosedStandbyProbe;
 import io.tamada.pg.health.HealthWatch;
@@ -58,6 +55,7 @@ import io.tamada.pg.os.ServerRecord;
 import io.tamada.pg.replication.Replication;
 import io.tamada.pg.rewind.DivergedWal;
 import io.tamada.pg.rewind.DivergenceCheck;
+import io.tamada.pg.rewind.RewindSource;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.PublishedAddress;
@@ -86,7 +84,6 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -153,7 +150,6 @@ public final class PostgresManager implements PostgresControl {
     private final TargetTimeline target;
     private final Tasks tasks;
     private final Archive archive;
-    private final Set<String> firstLocation;
     private volatile PostgresInstance instance;
     private volatile ServerSettings current;
     private volatile ServerSettings local;
@@ -162,7 +158,6 @@ public final class PostgresManager implements PostgresControl {
     private volatile LocalPostgres answer = new LocalPostgres.NoData(null);
 
     private volatile boolean isPrimary;
-    private volatile boolean copied;
     private volatile boolean refusesQueries;
     private volatile @Nullable Lsn redo;
     private volatile @Nullable WalShortage walShortage;
@@ -200,7 +195,6 @@ public final class PostgresManager implements PostgresControl {
         background = new Background(time);
         standbys = new StandbyWatch(background, session, changes);
         flushes = background.job("copy-mark");
-        firstLocation = DataLocation.of(settings.dataDir);
         current = settings;
         instance = new PostgresInstance(() -> current, runner, actions, session, memory.creation);
         origin = new OriginFile(background, instance.data, instance.postmaster);
@@ -272,10 +266,32 @@ public final class PostgresManager implements PostgresControl {
                         callbacks);
         look = new ServerStateProbe(time, memory, changes, walDetector, replication);
         readBack = new ServerReadBack(background, configuration::editedFiles);
-        divergence = new DivergenceCheck(memory);
-        divergedWal = new DivergedWal(background);
+        RewindSource rewindSource =
+                new RewindSource(() -> current, instance.logins, instance.sources);
+        divergence =
+                new DivergenceCheck(
+                        instance.store,
+                        instance.control,
+                        instance.postmaster,
+                        instance.sql,
+                        instance.ownWal,
+                        new WalRecords(instance.data, instance.binaries, runner),
+                        instance.logins,
+                        rewindSource,
+                        memory.role);
+        divergedWal =
+                new DivergedWal(
+                        background,
+                        () -> current,
+                        instance.store,
+                        instance.control,
+                        new WalRecords(instance.data, instance.binaries, runner),
+                        rewindSource);
         tasks =
                 new Tasks(
+                        instance,
+                        () -> current,
+                        rewindSource,
                         background,
                         memory,
                         configuration,
@@ -490,14 +506,14 @@ public final class PostgresManager implements PostgresControl {
         }
         origin.refresh();
         lastUpstream.readOnce(now);
-        copied = now.store.isCopy();
+        now.store.observe();
         Lineage promotions = lineage.of(seen);
         dataFacts =
                 new DataFacts(
-                        location(now),
+                        now.store.location(),
                         look.history(now, seen),
                         now.postmaster.fault() == null
-                                ? interrupted(now)
+                                ? now.store.interrupted()
                                 : DataFacts.Interrupted.NOTHING,
                         RecoverySettings.readsArchive(now.settings, memory.ordered.cluster()),
                         promotions,
@@ -529,30 +545,12 @@ public final class PostgresManager implements PostgresControl {
         }
         replication.maintain(asked);
         archive.maintain(seen, configuration::releaseWal);
-        divergedWal.update(now, dataFacts.lineage());
-    }
-
-    /// Includes the identifiers found at startup, because the member key may still contain them.
-    /// Directories are created and removed while the data is initialized.
-    private Set<String> location(PostgresInstance now) {
-        Set<String> all = new HashSet<>(firstLocation);
-        all.addAll(DataLocation.of(now.data.root()));
-        return all;
+        divergedWal.update(dataFacts.lineage());
     }
 
     /// Returns [DataFacts#location] as it is now. Unlike [#facts], it needs no earlier probe.
     public Set<String> location() {
-        return location(instance);
-    }
-
-    private static DataFacts.Interrupted interrupted(PostgresInstance now) {
-        return switch (now.store.state()) {
-            case DataState.Recovering _ -> DataFacts.Interrupted.BOOTSTRAP;
-            // A rewind started by a killed agent may still finish.
-            case DataState.HalfRewound _ when now.orphans.on() == null ->
-                    DataFacts.Interrupted.REWIND;
-            default -> DataFacts.Interrupted.NOTHING;
-        };
+        return instance.store.location();
     }
 
     @Override
@@ -577,7 +575,7 @@ public final class PostgresManager implements PostgresControl {
                 .commitsWait(standbys.commitsWait())
                 .asynchronousDefaults(look.hasAsynchronousDefaults())
                 .recoveryConflict(look.hasRecoveryConflict())
-                .copied(copied)
+                .copied(instance.store.isCopy())
                 .redo(redo)
                 .walShortage(walShortage)
                 .slotRecord(replication.slotRecord())
@@ -758,7 +756,6 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public void caughtUp() {
-        copied = false;
         instance.store.caughtUp(flushes);
     }
 
@@ -775,7 +772,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public Divergence divergenceFrom(Upstream source, Deadline by) throws InterruptedException {
-        return divergence.check(instance, source, by);
+        return divergence.check(source, by);
     }
 
     @Override

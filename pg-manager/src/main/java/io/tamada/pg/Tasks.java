@@ -10,10 +10,15 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.Archive;
+import io.tamada.pg.bootstrap.BaseBackup;
 import io.tamada.pg.bootstrap.Bootstrap;
 import io.tamada.pg.bootstrap.Cloning;
+import io.tamada.pg.bootstrap.NewData;
+import io.tamada.pg.bootstrap.PostBootstrap;
+import io.tamada.pg.bootstrap.ReplicaMethods;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.data.DataState;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
@@ -21,16 +26,20 @@ import io.tamada.pg.os.Job;
 import io.tamada.pg.replication.Replication;
 import io.tamada.pg.rewind.CrashRecovery;
 import io.tamada.pg.rewind.DivergedWal;
+import io.tamada.pg.rewind.PgRewind;
 import io.tamada.pg.rewind.Rewind;
+import io.tamada.pg.rewind.RewindSource;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.task.Promotion;
 import io.tamada.pg.task.ServerStart;
 import io.tamada.pg.task.ServerStop;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Dispatches the engine's long-running tasks to the components that implement them.
@@ -45,12 +54,16 @@ final class Tasks {
     private final Bootstrap bootstrap;
     private final Cloning cloning;
     private final Rewind rewind;
+    private final CrashRecovery crashRecovery;
     private final TimeSource time;
     private final Replication replication;
     private final Archive archive;
     private final Job settling;
 
     Tasks(
+            PostgresInstance instance,
+            Supplier<ServerSettings> settings,
+            RewindSource rewindSource,
             Background background,
             ServerRuntimeState memory,
             Configuration configuration,
@@ -70,9 +83,73 @@ final class Tasks {
         start = new ServerStart(time, memory, configuration, changes, archive);
         this.stop = stop;
         this.promotion = promotion;
-        bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);
-        cloning = new Cloning(memory, callbacks, diverged);
-        rewind = new Rewind(memory, stop, archive, diverged);
+        DataStore store = instance.store;
+        bootstrap =
+                new Bootstrap(
+                        settings,
+                        store,
+                        new NewData(
+                                store,
+                                instance.programs,
+                                instance.binaries,
+                                instance.runner,
+                                instance.files),
+                        new PostBootstrap(instance.logins, instance.programs, instance.runner),
+                        start,
+                        stop,
+                        configuration,
+                        callbacks,
+                        memory.role);
+        BaseBackup baseBackup =
+                new BaseBackup(
+                        settings,
+                        instance.data,
+                        instance.programs,
+                        instance.binaries,
+                        instance.logins,
+                        instance.runner);
+        cloning =
+                new Cloning(
+                        store,
+                        instance.programs,
+                        instance.postmaster,
+                        instance.files,
+                        new ReplicaMethods(
+                                settings, store, instance.logins, baseBackup, memory.creation),
+                        diverged,
+                        callbacks,
+                        memory.role,
+                        memory.run);
+        crashRecovery =
+                new CrashRecovery(
+                        store,
+                        instance.programs,
+                        instance.binaries,
+                        instance.control,
+                        instance.postmaster,
+                        instance.files,
+                        instance.writers,
+                        memory.run);
+        rewind =
+                new Rewind(
+                        store,
+                        instance.control,
+                        rewindSource,
+                        stop,
+                        archive,
+                        diverged,
+                        crashRecovery,
+                        new PgRewind(
+                                settings,
+                                store,
+                                instance.programs,
+                                instance.binaries,
+                                instance.files,
+                                instance.writers,
+                                archive,
+                                rewindSource),
+                        memory.role,
+                        memory.run);
 
         this.replication = replication;
     }
@@ -98,10 +175,10 @@ final class Tasks {
         }
         return switch (task) {
             case PostgresTask.Initialize() -> bootstrap.initialize(instance, progress, fence);
-            case PostgresTask.FinishBootstrap() -> bootstrap.finish(instance, progress);
-            case PostgresTask.DiscardBootstrap() -> bootstrap.discard(instance, progress);
+            case PostgresTask.FinishBootstrap() -> bootstrap.finish(progress);
+            case PostgresTask.DiscardBootstrap() -> bootstrap.discard(progress);
             case PostgresTask.Clone(Upstream source, boolean baseBackupOnly) ->
-                    cloning.clone(instance, source, baseBackupOnly, progress);
+                    cloning.clone(source, baseBackupOnly, progress);
             case PostgresTask.StartPrimary(Duration timeout) ->
                     start(instance, new ServerStart.Mode.Primary(), timeout, progress, fence);
             case PostgresTask.StartStandby(Upstream upstream, boolean leading, Duration timeout) ->
@@ -145,11 +222,13 @@ final class Tasks {
                 yield result.succeeded() ? new TaskResult.Succeeded(warning) : result;
             }
             case PostgresTask.Rewind(Upstream source) -> {
-                TaskResult result = archive.excluding(() -> rewind.run(instance, source, progress));
+                TaskResult result =
+                        archive.excluding(
+                                () -> rewind.run(source, memory.ordered.cluster(), progress));
                 memory.taskProblems.rewindEnded(rewindAlarm(instance, result));
                 yield result;
             }
-            case PostgresTask.CrashRecovery() -> CrashRecovery.run(instance, memory);
+            case PostgresTask.CrashRecovery() -> crashRecovery.run();
             case PostgresTask.CopyLogicalSlots(Upstream leader, var names) ->
                     replication.copySlots(
                             leader,
@@ -350,7 +429,7 @@ final class Tasks {
             boolean baseBackupOnly,
             TaskProgress progress)
             throws InterruptedException {
-        String refusal = cloning.refusal(instance, source, baseBackupOnly);
+        String refusal = cloning.refusal(source, baseBackupOnly);
         if (refusal == null) {
             refusal = instance.postmaster.acceptDirectory();
         }
@@ -374,7 +453,7 @@ final class Tasks {
         }
         String unarchived = archive.rescue(isOfCluster(instance), null);
         return unarchived == null
-                ? cloning.reinitialize(instance, source, baseBackupOnly, progress)
+                ? cloning.reinitialize(source, baseBackupOnly, progress)
                 : new TaskResult.Failed(unarchived, true);
     }
 

@@ -2,9 +2,10 @@ package io.tamada.pg.bootstrap;
 
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.FileId;
 import io.tamada.pg.settings.ProgramOptions;
+import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -32,18 +33,19 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
             "SELECT oid::text, pg_tablespace_location(oid) FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%'";
 
     static BackupLayout of(
-            PostgresInstance instance, ServerAddress source, ProgramOptions options, Intent intent)
-            throws InterruptedException {
+            Logins logins,
+            PgVersion version,
+            ServerAddress source,
+            ProgramOptions options,
+            Intent intent) {
         List<String> arguments = new ArrayList<>();
         Path wal = options.walDirectory();
         if (wal == null && intent.walLink() != null) {
             wal = intent.walLink();
-            arguments.add(
-                    (instance.programs.version().atLeast(100_000) ? "--waldir=" : "--xlogdir=")
-                            + wal);
+            arguments.add((version.atLeast(100_000) ? "--waldir=" : "--xlogdir=") + wal);
         }
         List<Path> tablespaces = new ArrayList<>();
-        locations(instance, source)
+        locations(logins, source)
                 .forEach((oid, location) -> {
                     Path mapped = mapped(options, location);
                     Path before = intent.links().get("pg_tblspc/" + oid);
@@ -82,9 +84,9 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
     }
 
     /// Returns the source's tablespace locations by OID; empty if the query fails.
-    private static Map<String, String> locations(PostgresInstance instance, ServerAddress source) {
+    private static Map<String, String> locations(Logins logins, ServerAddress source) {
         Map<String, String> locations = new TreeMap<>();
-        try (RemoteSession connection = instance.logins.open(instance.logins.asRewind(source))) {
+        try (RemoteSession connection = logins.open(logins.asRewind(source))) {
             connection.rows(TABLESPACES).forEach(row -> locations.put(row.text(0), row.text(1)));
         } catch (SQLException e) {
             LOG.log(

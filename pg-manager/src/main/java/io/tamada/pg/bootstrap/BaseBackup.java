@@ -3,11 +3,18 @@ package io.tamada.pg.bootstrap;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.data.DataReplacement;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.data.Intent;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.Wait;
+import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ProgramOptions;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -21,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -54,55 +62,78 @@ public final class BaseBackup {
 
     private static final Pattern PROGRESS = Pattern.compile("\\s*(\\d+)/(\\d+) kB \\((\\d+)%\\).*");
 
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final Programs programs;
+    private final Binaries binaries;
+    private final Logins logins;
+    private final CommandRunner runner;
+
+    public BaseBackup(
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            Programs programs,
+            Binaries binaries,
+            Logins logins,
+            CommandRunner runner) {
+        this.settings = settings;
+        this.data = data;
+        this.programs = programs;
+        this.binaries = binaries;
+        this.logins = logins;
+        this.runner = runner;
+    }
+
+    BackupLayout layout(ServerAddress source, ProgramOptions options, Intent intent)
+            throws InterruptedException {
+        return BackupLayout.of(logins, programs.version(), source, options, intent);
+    }
+
     /// Replaces the data after checking that the source accepts a base backup.
     ///
     /// @return null on success, otherwise the reason; the data is then unchanged or the directory
     ///   is empty
     @Nullable String run(
-            PostgresInstance instance,
             ServerAddress source,
             ProgramOptions options,
             DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
         String occupied =
-                instance.data.isEmpty()
+                data.isEmpty()
                         ? null
-                        : BackupLayout.of(instance, source, options, replacement.intent())
-                                .obstacle(instance.data.root(), replacement.intent());
-        String refusal =
-                occupied != null ? occupied + UNCHANGED : refusal(instance, source, options);
+                        : layout(source, options, replacement.intent())
+                                .obstacle(data.root(), replacement.intent());
+        String refusal = occupied != null ? occupied + UNCHANGED : refusal(source, options);
         if (refusal != null) {
             return refusal;
         }
         try {
-            return copy(instance, source, options, replacement, progress);
+            return copy(source, options, replacement, progress);
         } catch (InterruptedException e) {
             replacement.abandon("the base backup was cancelled");
             throw e;
         }
     }
 
-    private static @Nullable String copy(
-            PostgresInstance instance,
+    private @Nullable String copy(
             ServerAddress source,
             ProgramOptions options,
             DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
         String problem = "";
-        BackupLayout layout = BackupLayout.of(instance, source, options, replacement.intent());
+        BackupLayout layout = layout(source, options, replacement.intent());
         List<String> arguments = new ArrayList<>(layout.arguments());
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             if (attempt > 1) {
-                Thread.sleep(PAUSE);
+                Wait.pause(PAUSE);
             }
             replacement.start(
                     layout.walDirectories(),
                     layout.tablespaces(),
                     "replacing it with a base backup of " + source.urlForm());
-            CommandResult result =
-                    attempt(instance, source, options, arguments, replacement, progress);
+            CommandResult result = attempt(source, options, arguments, replacement, progress);
             if (result.succeeded()) {
 
                 return null;
@@ -122,23 +153,22 @@ public final class BaseBackup {
     /// Checks that the source accepts a base backup, before the old data is deleted.
     ///
     /// @return null if it can start or there is no data to lose, otherwise the reason
-    @Nullable String refusal(
-            PostgresInstance instance, ServerAddress source, ProgramOptions options)
+    @Nullable String refusal(ServerAddress source, ProgramOptions options)
             throws IOException, InterruptedException {
-        String missing = instance.binaries.missing("pg_basebackup");
-        if (missing != null || instance.data.isEmpty()) {
+        String missing = binaries.missing("pg_basebackup");
+        if (missing != null || data.isEmpty()) {
             return missing;
         }
 
         String problem = null;
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             if (attempt > 1) {
-                Thread.sleep(SHORT_PAUSE);
+                Wait.pause(SHORT_PAUSE);
             }
             // Check capacity first: the WAL sender of the trial connection would be counted.
-            problem = lacking(instance, source, options);
+            problem = lacking(source, options);
             if (problem == null) {
-                problem = connect(instance, source, options);
+                problem = connect(source, options);
             }
             if (problem == null) {
                 return null;
@@ -150,17 +180,15 @@ public final class BaseBackup {
     /// Tests the connection with `pg_basebackup` itself: it connects with all its options and then
     /// fails on a target directory that is not empty. Before PostgreSQL 11 it checks the directory
     /// first.
-    private static @Nullable String connect(
-            PostgresInstance instance, ServerAddress source, ProgramOptions options)
+    private @Nullable String connect(ServerAddress source, ProgramOptions options)
             throws IOException, InterruptedException {
         try (ToolLogin login =
-                instance.logins.forTool(
-                        source, instance.settings.replication, instance.settings.database)) {
+                logins.forTool(source, settings.get().replication, settings.get().database)) {
             Command command =
-                    Command.of(arguments(instance, login.directory(), login.conninfo(), options))
+                    Command.of(arguments(login.directory(), login.conninfo(), options))
                             .with(login.environment())
                             .with("LC_ALL", "C");
-            CommandResult result = instance.runner.run(command, ANSWER_MAX);
+            CommandResult result = runner.run(command, ANSWER_MAX);
             return result.err().contains("exists but is not empty")
                     ? null
                     : result.problem("base backup of " + source.urlForm());
@@ -169,12 +197,9 @@ public final class BaseBackup {
 
     /// Checks that the source has two free WAL senders (one for the WAL stream), and a free slot or
     /// this member's slot to retain the WAL. The local server's WAL sender counts as free.
-    private static @Nullable String lacking(
-            PostgresInstance instance, ServerAddress source, ProgramOptions options) {
+    private @Nullable String lacking(ServerAddress source, ProgramOptions options) {
         boolean ownSlot =
-                instance.data.version().atLeast(100_000)
-                        && !options.has("no-slot")
-                        && !options.has("slot");
+                data.version().atLeast(100_000) && !options.has("no-slot") && !options.has("slot");
         String query =
                 String.format(
                         Locale.ROOT,
@@ -187,10 +212,10 @@ public final class BaseBackup {
                                 + " (SELECT count(*) FROM pg_replication_slots)"
                                 + " AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = %s AND restart_lsn IS NOT NULL)"
                                 + " THEN 'max_replication_slots' END)",
-                        Sql.literal(instance.settings.name.value()),
+                        Sql.literal(settings.get().name.value()),
                         ownSlot ? 1 : 0,
-                        Sql.literal(SlotNames.of(instance.settings.name)));
-        try (RemoteSession connection = instance.logins.open(instance.logins.asRewind(source))) {
+                        Sql.literal(SlotNames.of(settings.get().name)));
+        try (RemoteSession connection = logins.open(logins.asRewind(source))) {
             String lacking = connection.one(query);
             return lacking == null || lacking.isEmpty()
                     ? null
@@ -207,8 +232,7 @@ public final class BaseBackup {
         }
     }
 
-    private static CommandResult attempt(
-            PostgresInstance instance,
+    private CommandResult attempt(
             ServerAddress source,
             ProgramOptions options,
             List<String> more,
@@ -216,10 +240,9 @@ public final class BaseBackup {
             TaskProgress progress)
             throws IOException, InterruptedException {
         try (ToolLogin login =
-                instance.logins.forTool(
-                        source, instance.settings.replication, instance.settings.database)) {
+                logins.forTool(source, settings.get().replication, settings.get().database)) {
             Command command =
-                    Command.of(arguments(instance, Path.of("."), login.conninfo(), options))
+                    Command.of(arguments(Path.of("."), login.conninfo(), options))
                             .plus(more)
                             .with(login.environment())
                             .with("LC_ALL", "C")
@@ -228,10 +251,9 @@ public final class BaseBackup {
         }
     }
 
-    private static List<String> arguments(
-            PostgresInstance instance, Path into, String conninfo, ProgramOptions options)
+    private List<String> arguments(Path into, String conninfo, ProgramOptions options)
             throws InterruptedException {
-        PgVersion version = instance.programs.version();
+        PgVersion version = programs.version();
         Set<String> except = new HashSet<>(FORBIDDEN);
         boolean onServer =
                 options.values("compress").stream().anyMatch(how -> how.startsWith("server"));
@@ -247,7 +269,7 @@ public final class BaseBackup {
         List<String> argv =
                 new ArrayList<>(
                         List.of(
-                                instance.binaries.path("pg_basebackup"),
+                                binaries.path("pg_basebackup"),
                                 "--pgdata=" + into,
                                 version.atLeast(100_000)
                                         ? "--wal-method=stream"

@@ -3,14 +3,17 @@ package io.tamada.pg.bootstrap;
 import static io.tamada.pg.settings.BootstrapSettings.CHECKSUMS;
 import static io.tamada.pg.settings.BootstrapSettings.NO_CHECKSUMS;
 
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.DataReplacement;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hba.InitialRules;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.ScratchDirectory;
+import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.LocalAddress;
@@ -18,7 +21,6 @@ import io.tamada.pg.sql.PgVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,55 +37,63 @@ final class Initdb {
 
     private static final String MD5 = "md5";
 
-    private Initdb() {}
+    private final DataDirectory data;
+    private final Binaries binaries;
+    private final CommandRunner runner;
+    private final ConfigFiles files;
+
+    Initdb(DataDirectory data, Binaries binaries, CommandRunner runner, ConfigFiles files) {
+        this.data = data;
+        this.binaries = binaries;
+        this.runner = runner;
+        this.files = files;
+    }
 
     /// Returns null on success, otherwise the reason.
-    static @Nullable String run(PostgresInstance instance, DataReplacement replacement)
+    @Nullable String run(ServerSettings settings, DataReplacement replacement)
             throws IOException, InterruptedException {
-        List<String> forbidden = instance.settings.bootstrap.initdb().forbidden(FORBIDDEN);
+        List<String> forbidden = settings.bootstrap.initdb().forbidden(FORBIDDEN);
         if (!forbidden.isEmpty()) {
             return "bootstrap.initdb: options reserved for the agent are not allowed: "
                     + String.join(", ", forbidden);
         }
-        String missing = instance.binaries.missing("initdb");
+        String missing = binaries.missing("initdb");
         if (missing != null) {
             return missing;
         }
-        Credentials superuser = instance.settings.superuser;
+        Credentials superuser = settings.superuser;
         // The caller syncs the whole tree. Only the short option is the same in all versions.
-        List<String> argv =
-                new ArrayList<>(List.of(instance.binaries.path("initdb"), "-D", ".", "-N"));
+        List<String> argv = new ArrayList<>(List.of(binaries.path("initdb"), "-D", ".", "-N"));
         if (superuser.username() != null) {
             argv.add("--username=" + superuser.username());
         }
-        PgVersion version = instance.binaries.version(instance.runner);
-        String method = passwordMethod(instance.settings, version);
+        PgVersion version = binaries.version(runner);
+        String method = passwordMethod(settings, version);
         // The user's options follow, and so take precedence.
         argv.addAll(List.of("--auth-local=peer", "--auth-host=" + method));
-        BootstrapSettings bootstrap = instance.settings.bootstrap;
+        BootstrapSettings bootstrap = settings.bootstrap;
         if (bootstrap.checksums()) {
             argv.add("--" + CHECKSUMS);
         } else if (version.atLeast(180_000)) {
             argv.add("--" + NO_CHECKSUMS);
         }
         argv.addAll(bootstrap.initdb().arguments(Set.of(CHECKSUMS, NO_CHECKSUMS)));
-        Path password = passwordFile(superuser);
-        try {
-            if (password != null) {
-                argv.add("--pwfile=" + password);
+        CommandResult result;
+        try (ScratchDirectory scratch = ScratchDirectory.create("tamada-")) {
+            if (superuser.password() != null) {
+                Path file = scratch.path().resolve("password");
+                argv.add(
+                        "--pwfile="
+                                + Files.writeString(file, superuser.password().reveal() + "\n"));
             }
-            CommandResult result = replacement.runInside(Command.of(argv));
-            if (!result.succeeded()) {
-                replacement.abandon("initdb has failed");
-                return result.problem("initdb");
-            }
-            writeRules(instance, method);
-            return null;
-        } finally {
-            if (password != null) {
-                Files.deleteIfExists(password);
-            }
+            result = replacement.runInside(Command.of(argv));
         }
+        if (!result.succeeded()) {
+            replacement.abandon("initdb has failed");
+            return result.problem("initdb");
+        }
+        writeRules(settings, method);
+        return null;
     }
 
     /// `initdb` also takes from this method how passwords are stored. Before PostgreSQL 14 that is
@@ -98,9 +108,8 @@ final class Initdb {
                 : MD5;
     }
 
-    private static void writeRules(PostgresInstance instance, String method) throws IOException {
-        ServerSettings settings = instance.settings;
-        if (Bootstrap.hasOtherRules(settings)) {
+    private void writeRules(ServerSettings settings, String method) throws IOException {
+        if (NewData.hasOtherRules(settings)) {
             return;
         }
         boolean storesMd5 =
@@ -115,20 +124,7 @@ final class Initdb {
                                 LocalAddress.reachable(settings.listen.host()),
                                 storesMd5 ? MD5 : method),
                         settings.bootstrap.hba(),
-                        PostgresText.read(instance.data.file("pg_hba.conf")).lines());
-        instance.files.writeInitialRules(rules.hba(), rules.ident());
-    }
-
-    private static @Nullable Path passwordFile(Credentials superuser) throws IOException {
-        if (superuser.password() == null) {
-            return null;
-        }
-        Path file =
-                Files.createTempFile(
-                        "tamada-",
-                        ".pw",
-                        PosixFilePermissions.asFileAttribute(DurableFiles.OWNER_ONLY));
-        Files.writeString(file, superuser.password().reveal() + "\n");
-        return file;
+                        PostgresText.read(data.file("pg_hba.conf")).lines());
+        files.writeInitialRules(rules.hba(), rules.ident());
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.pg.data;
 
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
@@ -11,9 +12,11 @@ import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
 import io.tamada.pg.os.CheckedDirectories;
+import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.Mounts;
+import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
@@ -22,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,11 +45,14 @@ public final class DataStore {
     private final Programs programs;
     private final ControlFile control;
     private final DataWriters writers;
+    private final OrphanedProcesses orphans;
     private final Actions actions;
     private final DataCreation creation;
     private final DataDirectory data;
     private final IntentFile intents;
     private final CopyMark mark;
+    private final Set<String> firstLocation;
+    private volatile boolean copy;
 
     /// @param settings returns the current settings, whose data directory never changes
     public DataStore(
@@ -53,17 +60,36 @@ public final class DataStore {
             Programs programs,
             ControlFile control,
             DataWriters writers,
+            OrphanedProcesses orphans,
             Actions actions,
             DataCreation creation) {
         this.settings = settings;
         this.programs = programs;
         this.control = control;
         this.writers = writers;
+        this.orphans = orphans;
         this.actions = actions;
         this.creation = creation;
         data = new DataDirectory(settings.get().dataDir);
         intents = new IntentFile(data, settings);
         mark = new CopyMark(data);
+        firstLocation = DataLocation.of(data.root());
+    }
+
+    /// Returns one for work apart from a manager, which sees one set of settings.
+    public static DataStore of(ServerSettings settings, Actions actions) {
+        DataDirectory data = new DataDirectory(settings.dataDir);
+        Binaries binaries = new Binaries(() -> settings);
+        CommandRunner runner = new CommandRunner();
+        DataWriters writers = new DataWriters(data.root(), runner);
+        return new DataStore(
+                () -> settings,
+                new Programs(data, binaries, runner),
+                new ControlFile(data, binaries, runner),
+                writers,
+                new OrphanedProcesses(data, binaries, writers, actions),
+                actions,
+                new DataCreation());
     }
 
     // ---- reading
@@ -143,9 +169,44 @@ public final class DataStore {
                         System.getProperty("user.name"));
     }
 
-    /// Whether the data was cloned or restored, and has not caught up with a leader since.
+    /// Whether a task of this agent is filling the directory.
+    public boolean isFilling() {
+        return creation.isFilling();
+    }
+
+    /// Returns why the data is still changing, although this agent runs no task; null if it is not.
+    public @Nullable String otherWriter() {
+        return orphans.on();
+    }
+
+    /// Returns the operation that the policy must resume or repair.
+    public DataFacts.Interrupted interrupted() {
+        return switch (state()) {
+            case DataState.Recovering _ -> DataFacts.Interrupted.BOOTSTRAP;
+            // A rewind started by a killed agent may still finish.
+            case DataState.HalfRewound _ when otherWriter() == null -> DataFacts.Interrupted.REWIND;
+            default -> DataFacts.Interrupted.NOTHING;
+        };
+    }
+
+    /// Returns [DataFacts#location]. It includes the identifiers found at startup, because the
+    /// member key may still contain them. Directories are created and removed while the data is
+    /// initialized.
+    public Set<String> location() {
+        Set<String> all = new HashSet<>(firstLocation);
+        all.addAll(DataLocation.of(data.root()));
+        return all;
+    }
+
+    /// Called by each probe.
+    public void observe() {
+        copy = mark.isSet();
+    }
+
+    /// Whether the last probe saw data that was cloned or restored, and has not caught up with a
+    /// leader since. Does not block.
     public boolean isCopy() {
-        return mark.isSet();
+        return copy;
     }
 
     // ---- running a server
@@ -192,6 +253,7 @@ public final class DataStore {
     ///
     /// @param flush flushes the directory, for which the caller must not wait
     public void caughtUp(Job flush) {
+        copy = false;
         if (mark.clear()) {
             flush.request(() -> DurableFiles.sync(data.root()));
         }

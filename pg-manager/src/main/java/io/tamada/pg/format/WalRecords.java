@@ -11,11 +11,13 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads individual WAL records with `pg_waldump`.
+/// Reads WAL records with `pg_waldump`, which no other class runs.
 public final class WalRecords {
 
     private static final Pattern RECORD =
@@ -28,6 +30,15 @@ public final class WalRecords {
             Pattern.compile(
                     "error in WAL record at [0-9A-F]+/[0-9A-F]+: invalid record length at ([0-9A-F]+/[0-9A-F]+)");
 
+    private static final Pattern COMMIT =
+            Pattern.compile(
+                    "tx:\\s*(\\d+), lsn: ([0-9A-F]+/[0-9A-F]+), prev \\S+ desc: (?:COMMIT|COMMIT_PREPARED|PREPARE)\\b"
+                            + "(?:.*?(\\d{4}-\\d\\d-\\d\\d [\\d:.]+ UTC))?");
+
+    /// Matches the last position that `pg_waldump` read before an error.
+    private static final Pattern REACHED =
+            Pattern.compile("record (?:at|after) ([0-9A-F]+/[0-9A-F]+)");
+
     private static final long PAGE_HEADER_BYTES_MAX = 40;
 
     private static final Map<String, String> ENGLISH = Map.of("LANG", "C", "LC_ALL", "C");
@@ -37,6 +48,16 @@ public final class WalRecords {
     private final CommandRunner runner;
 
     public record WalRecord(String manager, Lsn at, Lsn previous, String description) {}
+
+    /// A committed or prepared transaction.
+    ///
+    /// @param time in UTC; empty if the record shows none
+    public record Commit(String transaction, Lsn at, String time) {}
+
+    /// Why reading has stopped early. The end of the WAL looks like any other error.
+    ///
+    /// @param from the last position that was read; null if it is unknown
+    public record Unread(@Nullable Lsn from, String problem) {}
 
     public WalRecords(DataDirectory data, Binaries binaries, CommandRunner runner) {
         this.data = data;
@@ -116,20 +137,50 @@ public final class WalRecords {
             return new CommandResult(1, "", "there is no complete WAL segment");
         }
         WalSegment first = WalSegment.containing(timeline, start, size);
-        Command command =
-                reader(
+        return runner.run(
+                command(
                         first,
                         first.lastIn(data.walDirectory(), null),
                         start,
                         "-n",
-                        Integer.toString(records));
-        return runner.run(command, atMost);
+                        Integer.toString(records)),
+                atMost);
     }
 
-    /// Returns the command that prints the records of these segments from a position on. Unless it
-    /// is given their names, `pg_waldump` takes the segment size from any file in the directory,
-    /// and fails if that is a preallocated one.
-    public Command reader(WalSegment first, WalSegment last, Lsn start, String... options) {
+    /// Passes on the commits between two positions in these segments, without holding them in
+    /// memory.
+    ///
+    /// @return null if all records were read
+    public @Nullable Unread commits(
+            WalSegment first,
+            WalSegment last,
+            Lsn start,
+            Lsn end,
+            Consumer<Commit> sink,
+            Duration atMost)
+            throws InterruptedException {
+        Command command =
+                command(first, last, start, "--rmgr=Transaction", "--end=" + end)
+                        .with("TZ", "UTC")
+                        .onOutputLine(line -> {
+                            Matcher m = COMMIT.matcher(line);
+                            if (m.find()) {
+                                String time = Objects.requireNonNullElse(m.group(3), "");
+                                sink.accept(new Commit(m.group(1), Lsn.parse(m.group(2)), time));
+                            }
+                        });
+        CommandResult result = runner.run(command, atMost);
+        if (result.succeeded()) {
+            return null;
+        }
+        Matcher reached = REACHED.matcher(result.err());
+        return new Unread(
+                reached.find() ? Lsn.parse(reached.group(1)) : null, result.problem("pg_waldump"));
+    }
+
+    /// Unless it is given the names of the segments, `pg_waldump` takes the segment size from any
+    /// file in the directory, and fails if that is a preallocated one.
+    private Command command(WalSegment first, WalSegment last, Lsn start, String... options) {
         String program = data.version().atLeast(100_000) ? "pg_waldump" : "pg_xlogdump";
         return Command.of(
                         binaries.path(program),

@@ -130,12 +130,12 @@ public final class PostgresInstance {
         files = new ConfigFiles(current, data);
         autoConf = new AutoConf(data);
         programs = new Programs(data, binaries, runner);
-        store = new DataStore(current, programs, control, writers, actions, creation);
         logins = new Logins(current, data, postmaster, binaries, runner);
         sources = new SourceCheck(current, logins);
         checkpointer = new Checkpointer(data, postmaster, sql);
         ownWal = new OwnWal(data, control, postmaster, files);
         closed = new ClosedStandby(data, control, postmaster, sql);
         orphans = new OrphanedProcesses(data, binaries, writers, actions);
+        store = new DataStore(current, programs, control, writers, orphans, actions, creation);
     }
 }

@@ -1,72 +1,109 @@
 package io.tamada.pg.rewind;
 
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.archive.Archive;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.data.DataStore;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
 import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.server.LockFiles;
-import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Runs crash recovery in single-user mode, so that no client can connect.
 public final class CrashRecovery {
 
+    private static final Duration CONTROL_WAIT = Duration.ofSeconds(10);
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"");
 
-    private CrashRecovery() {}
+    private final DataStore store;
+    private final Programs programs;
+    private final Binaries binaries;
+    private final ControlFile control;
+    private final Postmaster postmaster;
+    private final ConfigFiles files;
+    private final DataWriters writers;
+    private final ServerRun run;
+    private final DataDirectory data;
 
-    public static TaskResult run(PostgresInstance instance, ServerRuntimeState memory)
-            throws InterruptedException {
-        String obstacle = instance.programs.obstacle();
+    public CrashRecovery(
+            DataStore store,
+            Programs programs,
+            Binaries binaries,
+            ControlFile control,
+            Postmaster postmaster,
+            ConfigFiles files,
+            DataWriters writers,
+            ServerRun run) {
+        this.store = store;
+        this.programs = programs;
+        this.binaries = binaries;
+        this.control = control;
+        this.postmaster = postmaster;
+        this.files = files;
+        this.writers = writers;
+        this.run = run;
+        data = store.directory();
+    }
+
+    public TaskResult run() throws InterruptedException {
+        String obstacle = programs.obstacle();
         if (obstacle == null) {
-            obstacle = instance.store.state().startObstacle();
+            obstacle = store.state().startObstacle();
         }
-        if (obstacle == null && instance.postmaster.find() != null) {
-            obstacle = "a server is running on " + instance.data.root();
+        if (obstacle == null && postmaster.find() != null) {
+            obstacle = "a server is running on " + data.root();
         }
         if (obstacle != null) {
             return new TaskResult.Failed(obstacle, false);
         }
-        String left = instance.orphans.on();
+        String left = store.otherWriter();
         if (left != null) {
             return new TaskResult.Failed(left, true);
         }
 
-        new LockFiles(instance.data, instance.postmaster).releaseData();
+        new LockFiles(data, postmaster).releaseData();
         try {
-            instance.store.closeToOthers();
+            store.closeToOthers();
 
-            instance.files.writeRecoveryMarks(null, false, instance.programs.version());
+            files.writeRecoveryMarks(null, false, programs.version());
             List<String> argv =
                     new ArrayList<>(
                             List.of(
-                                    instance.binaries.path("postgres"),
+                                    binaries.path("postgres"),
                                     "--single",
                                     "-D",
-                                    instance.data.root().toString()));
-            argv.addAll(lastOptions(instance));
-            if (Files.exists(instance.files.conf())) {
-                argv.add("--config-file=" + instance.files.conf());
+                                    data.root().toString()));
+            argv.addAll(lastOptions());
+            if (Files.exists(files.conf())) {
+                argv.add("--config-file=" + files.conf());
             }
             // A rewind needs the old WAL, and the archive gets its share later.
-            Archive.retention(instance.programs.version())
+            Archive.retention(programs.version())
                     .forEach((name, value) -> argv.addAll(List.of("-c", name + "=" + value)));
             argv.addAll(
                     List.of("-c", "archive_mode=on", "-c", "archive_command=false", "template1"));
             CommandResult result =
-                    instance.writers.run(
-                            Command.of(argv)
-                                    .in(instance.data.root())
-                                    .with(instance.postmaster.ignoringStalePid()));
-            memory.run.forgetUp();
+                    writers.run(
+                            Command.of(argv).in(data.root()).with(postmaster.ignoringStalePid()));
+            run.forgetUp();
             return result.succeeded()
                     ? TaskResult.success()
                     : new TaskResult.Failed(
@@ -77,10 +114,35 @@ public final class CrashRecovery {
         }
     }
 
+    /// Recovers a standby that was killed. `pg_rewind` requires a clean shutdown, and cannot
+    /// recover data that is marked as a standby.
+    ///
+    /// @return the failure; null on success
+    @Nullable TaskResult ofKilledStandby() throws InterruptedException {
+        ControlData read;
+        try {
+            read = control.read(CONTROL_WAIT);
+        } catch (IOException e) {
+            return new TaskResult.Failed(
+                    "could not examine the control file: " + Errors.text(e), true);
+        }
+        if (read == null || read.state() != ControlData.State.IN_ARCHIVE_RECOVERY) {
+            return null;
+        }
+        TaskResult recovered = run();
+        try {
+            files.markStandby(programs.version());
+        } catch (IOException e) {
+            return new TaskResult.Failed(
+                    "could not mark the data directory as a standby: " + e, true);
+        }
+        return recovered.succeeded() ? null : recovered;
+    }
+
     /// Returns the options of the last start as `-c name=value`. Recovery must not use lower
     /// limits.
-    private static List<String> lastOptions(PostgresInstance instance) throws IOException {
-        Path file = instance.data.file("postmaster.opts");
+    private List<String> lastOptions() throws IOException {
+        Path file = data.file("postmaster.opts");
         return Files.exists(file) ? options(PostgresText.read(file).text()) : List.of();
     }
 

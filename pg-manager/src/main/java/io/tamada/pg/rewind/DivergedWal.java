@@ -8,15 +8,17 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
+import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Saves the WAL of the commits that a rewind or a clone is about to discard, and raises an alarm
@@ -38,18 +41,31 @@ public final class DivergedWal {
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(10);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
 
-    private final Job job;
     private volatile ClusterStatus cluster = ClusterStatus.UNKNOWN;
     private volatile Lineage lineage = Lineage.UNKNOWN;
     private volatile List<Path> lost = List.of();
 
-    public DivergedWal(Background background) {
-        job = background.job("saved-wal");
+    private final Supplier<ServerSettings> settings;
+    private final DataStore store;
+    private final ControlFile controlFile;
+    private final WalRecords records;
+    private final RewindSource source;
+    private final DataDirectory data;
+    private final Job job;
+
+    public DivergedWal(Background background, Supplier<ServerSettings> settings, DataStore store, ControlFile controlFile, WalRecords records, RewindSource source) {
+        this.settings = settings;
+        this.store = store;
+        this.controlFile = controlFile;
+        this.records = records;
+        this.source = source;
+data = store.directory();
+job = background.job("saved-wal");
     }
 
     /// Returns why a member with these settings has no place for the WAL; null if it has one.
     public static @Nullable String obstacle(ServerSettings settings) {
-        return new SavedWal(PostgresInstance.detached(settings)).obstacle();
+        return new SavedWal(settings, DataStore.of(settings, new Actions(() -> false))).obstacle();
     }
 
     /// See [io.tamada.ha.port.PostgresControl#expectStatus].
@@ -60,9 +76,9 @@ public final class DivergedWal {
     /// Called after each probe. Returns immediately.
     ///
     /// @param own the lineage of the local data
-    public void update(PostgresInstance instance, Lineage own) {
+    public void update(Lineage own) {
         lineage = own;
-        job.poll(LOOK_EVERY, () -> lost = new SavedWal(instance).lost());
+        job.poll(LOOK_EVERY, () -> lost = new SavedWal(settings.get(), store).lost());
     }
 
     public List<Problem> problems() {
@@ -80,16 +96,16 @@ public final class DivergedWal {
     /// @param diverged whether the WAL is known to have diverged
     /// @return what was found; null if there is no WAL after a divergence point
     /// @throws IOException if acknowledged commits could be erased; the data must be kept then
-    public @Nullable String save(PostgresInstance instance, ServerAddress source, boolean diverged)
+    public @Nullable String save(ServerAddress address, boolean diverged)
             throws IOException, InterruptedException {
-        ControlFile.Read read = instance.control.readAll(CONTROL_WAIT);
-        List<LostCommits.Wal> branches = branches(instance, read);
+        ControlFile.Read read = controlFile.readAll(CONTROL_WAIT);
+        List<LostCommits.Wal> branches = branches(read);
         if (branches.isEmpty()) {
             return null;
         }
-        SourceHistory theirs = history(instance, source);
+        SourceHistory theirs = history(address);
         ControlData control = read == null ? null : read.control();
-        if (!theirs.systemId().equals(systemId(instance, control, branches.getFirst()))) {
+        if (!theirs.systemId().equals(systemId(control, branches.getFirst()))) {
             return null;
         }
         // The end is known only after a clean shutdown. After a crash or on a standby, only the WAL
@@ -99,30 +115,29 @@ public final class DivergedWal {
                         ? control.checkpoint()
                         : Lsn.of(Long.MAX_VALUE);
         for (LostCommits.Wal wal : branches) {
-            Fork fork = fork(instance, wal.timeline(), end, theirs, diverged);
+            Fork fork = fork(wal.timeline(), end, theirs, diverged);
             if (fork != null) {
                 return keep(
-                        instance,
-                        LostCommits.after(fork, instance, wal),
+                        LostCommits.after(fork, data, records, wal),
                         mayBeAcknowledged(wal, fork));
             }
         }
         return null;
     }
 
-    private static String systemId(
-            PostgresInstance instance, @Nullable ControlData control, LostCommits.Wal wal)
+    private String systemId(
+            @Nullable ControlData control, LostCommits.Wal wal)
             throws IOException {
         return control != null
                 ? control.systemId().value()
                 : WalSegment.containing(wal.timeline(), wal.known(), wal.segmentSize())
-                        .systemIdIn(instance.data.walDirectory());
+                        .systemIdIn(data.walDirectory());
     }
 
-    private static SourceHistory history(PostgresInstance instance, ServerAddress source)
+    private SourceHistory history(ServerAddress address)
             throws IOException {
-        try (RemoteSession connection = instance.logins.open(instance.logins.replication(source))) {
-            return SourceHistory.read(connection);
+        try {
+ return source.history(address);
         } catch (SQLException e) {
             throw new IOException(
                     "could not ask the source which commits it lacks: " + Sql.problem(e), e);
@@ -131,11 +146,11 @@ public final class DivergedWal {
 
     /// Returns the timelines on which the local WAL may end, the latest first. A standby's control
     /// file lags behind its WAL, and a damaged one shows nothing.
-    private static List<LostCommits.Wal> branches(
-            PostgresInstance instance, ControlFile.@Nullable Read read) throws IOException {
-        long size = read != null ? read.segmentSize() : instance.data.segmentSize();
+    private List<LostCommits.Wal> branches(
+            ControlFile.@Nullable Read read) throws IOException {
+        long size = read != null ? read.segmentSize() : data.segmentSize();
         List<LostCommits.Wal> branches = new ArrayList<>();
-        WalSegment last = Long.bitCount(size) == 1 ? lastSegment(instance, size) : null;
+        WalSegment last = Long.bitCount(size) == 1 ? lastSegment(size) : null;
         if (read == null) {
             return last == null
                     ? List.of()
@@ -151,17 +166,17 @@ public final class DivergedWal {
         return branches;
     }
 
-    private static @Nullable WalSegment lastSegment(PostgresInstance instance, long size)
+    private @Nullable WalSegment lastSegment(long size)
             throws IOException {
-        Path directory = instance.data.walDirectory();
+        Path directory = data.walDirectory();
         if (!Files.isDirectory(directory)) {
             return null;
         }
-        for (Path file : instance.data.segments().sorted(Comparator.reverseOrder()).toList()) {
+        for (Path file : data.segments().sorted(Comparator.reverseOrder()).toList()) {
             WalSegment segment = WalSegment.parse(String.valueOf(file.getFileName()), size);
             if (segment != null
                     && segment.isBegunIn(directory)
-                    && instance.data.history(segment.timeline()) != null) {
+                    && data.history(segment.timeline()) != null) {
                 return segment;
             }
         }
@@ -169,14 +184,13 @@ public final class DivergedWal {
     }
 
     private @Nullable Fork fork(
-            PostgresInstance instance,
             Timeline ours,
             Lsn end,
             SourceHistory theirs,
             boolean diverged) {
         TimelineHistory known =
                 Objects.requireNonNullElse(
-                        instance.data.effectiveHistory(ours), TimelineHistory.EMPTY);
+                        data.effectiveHistory(ours), TimelineHistory.EMPTY);
         Fork fork = Fork.between(ours, known, end, theirs.timeline(), theirs.history());
         // Two promotions may have started timelines with the same number at the same position.
         for (Lineage.Promotion own : lineage.promotions()) {
@@ -207,7 +221,7 @@ public final class DivergedWal {
                 || !cluster.losslessEnds().containsKey(fork.timeline());
     }
 
-    private String keep(PostgresInstance instance, LostCommits commits, boolean acknowledged)
+    private String keep(LostCommits commits, boolean acknowledged)
             throws IOException, InterruptedException {
         String sentence = commits.sentence();
         if (commits.isEmpty()) {
@@ -215,7 +229,7 @@ public final class DivergedWal {
             return sentence;
         }
         sentence += acknowledged ? "" : "; they were still waiting for a synchronous standby";
-        SavedWal saved = new SavedWal(instance);
+        SavedWal saved = new SavedWal(settings.get(), store);
         try {
             sentence += "; their WAL is saved in " + saved.save(commits, acknowledged);
         } catch (IOException e) {

@@ -7,21 +7,24 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.time.Deadline;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.BranchStart;
 import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.format.WalRecords;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.rewind.WalComparison.Local;
 import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerStatus;
-import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.DriverSession;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
+import io.tamada.pg.timeline.OwnWal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -31,40 +34,61 @@ import org.jspecify.annotations.Nullable;
 /// Reads what a [WalComparison] needs from the local data and from a primary.
 public final class DivergenceCheck {
 
-    private final ServerRuntimeState memory;
+    private final DataStore store;
+    private final ControlFile controlFile;
+    private final Postmaster postmaster;
+    private final KeptSession sql;
+    private final OwnWal ownWal;
+    private final WalRecords wal;
+    private final Logins logins;
+    private final RewindSource source;
+    private final ServerRole role;
+    private final DataDirectory data;
 
-    public DivergenceCheck(ServerRuntimeState memory) {
-        this.memory = memory;
+    public DivergenceCheck(
+            DataStore store,
+            ControlFile controlFile,
+            Postmaster postmaster,
+            KeptSession sql,
+            OwnWal ownWal,
+            WalRecords wal,
+            Logins logins,
+            RewindSource source,
+            ServerRole role) {
+        this.store = store;
+        this.controlFile = controlFile;
+        this.postmaster = postmaster;
+        this.sql = sql;
+        this.ownWal = ownWal;
+        this.wal = wal;
+        this.logins = logins;
+        this.source = source;
+        this.role = role;
+        data = store.directory();
     }
 
-    public Divergence check(PostgresInstance instance, Upstream source, Deadline by)
-            throws InterruptedException {
-        ServerAddress address = RecoverySettings.address(source, instance.settings);
+    public Divergence check(Upstream upstream, Deadline by) throws InterruptedException {
+        ServerAddress address = source.address(upstream);
         if (address == null) {
             return new Divergence.Undecided("there is no source to compare with");
         }
-        memory.role.comparedWith(source);
-        String changing = instance.orphans.on();
+        role.comparedWith(upstream);
+        String changing = store.otherWriter();
         if (changing != null) {
             return new Divergence.Undecided(changing);
         }
         try {
             // Asked first, so that the position is final.
-            boolean replayed = hasReplayedAll(instance);
-            Local local = local(instance, by);
+            boolean replayed = hasReplayedAll();
+            Local local = local(by);
             Divergence found =
                     local == null
                             ? new Divergence.Undecided(
                                     "could not determine the end of the local WAL")
-                            : compare(
-                                    instance,
-                                    local,
-                                    replayed,
-                                    instance.sources.primaryOf(address),
-                                    by);
+                            : compare(local, replayed, source.checks().primaryOf(address), by);
             return found instanceof Divergence.Undecided
-                            && source instanceof Upstream.Remote
-                            && isWithinAny(instance, replayed, address, by)
+                            && upstream instanceof Upstream.Remote
+                            && isWithinAny(replayed, address, by)
                     ? new Divergence.None()
                     : found;
         } catch (SQLException e) {
@@ -75,29 +99,24 @@ public final class DivergenceCheck {
 
     /// Whether a server of another site has all WAL of this running standby on the same timeline.
     /// That is evident even if that site has no primary.
-    private boolean isWithinAny(
-            PostgresInstance instance, boolean replayed, ServerAddress site, Deadline by)
+    private boolean isWithinAny(boolean replayed, ServerAddress site, Deadline by)
             throws InterruptedException {
-        ControlData own =
-                instance.postmaster.find() != null
-                        ? instance.control.ifKnown(by.remaining())
-                        : null;
-        if (own == null || !(replayed || hasReplayedOwn(instance, own.latestTimeline()))) {
+        ControlData own = postmaster.find() != null ? controlFile.ifKnown(by.remaining()) : null;
+        if (own == null || !(replayed || hasReplayedOwn(own.latestTimeline()))) {
             return false;
         }
         for (ServerAddress one : site.each()) {
             if (by.hasPassed()) {
                 break;
             }
-            try (RemoteSession connection =
-                    instance.logins.open(instance.logins.replication(one))) {
+            try (RemoteSession connection = source.asReplication(one)) {
                 SourceHistory.Identity theirs = SourceHistory.Identity.of(connection);
                 String within =
                         "SELECT pg_is_in_recovery() AND pg_last_wal_replay_lsn() <= "
                                 + Sql.literal(theirs.position().toString());
                 if (theirs.systemId().equals(own.systemId().value())
                         && theirs.timeline().equals(own.latestTimeline())
-                        && "t".equals(instance.sql.one(within))) {
+                        && "t".equals(sql.one(within))) {
                     return true;
                 }
             } catch (SQLException e) {
@@ -107,30 +126,26 @@ public final class DivergenceCheck {
         return false;
     }
 
-    private boolean hasReplayedOwn(PostgresInstance instance, Timeline timeline)
-            throws InterruptedException {
+    private boolean hasReplayedOwn(Timeline timeline) throws InterruptedException {
         try {
-            String position = instance.sql.one("SELECT pg_last_wal_replay_lsn()");
-            return position != null && instance.ownWal.isReplayed(timeline, Lsn.parse(position));
+            String position = sql.one("SELECT pg_last_wal_replay_lsn()");
+            return position != null && ownWal.isReplayed(timeline, Lsn.parse(position));
         } catch (SQLException e) {
             return false;
         }
     }
 
-    private @Nullable Local local(PostgresInstance instance, Deadline by)
-            throws InterruptedException {
-        Postmaster.Running running = instance.postmaster.find();
+    private @Nullable Local local(Deadline by) throws InterruptedException {
+        Postmaster.Running running = postmaster.find();
         if (running != null) {
-            Local asked = askRunning(instance);
+            Local asked = askRunning();
             if (asked != null
-                    || ServerStatus.of(running.file(), instance.data.version(), instance.sql)
-                            .equals("ready")) {
+                    || ServerStatus.of(running.file(), data.version(), sql).equals("ready")) {
                 return asked;
             }
         }
-        ControlData control =
-                memory.creation.isFilling() ? null : instance.control.ifKnown(by.remaining());
-        if (control != null && control.state().wasPrimary() && instance.data.hasBackupLabel()) {
+        ControlData control = store.isFilling() ? null : controlFile.ifKnown(by.remaining());
+        if (control != null && control.state().wasPrimary() && data.hasBackupLabel()) {
             return new Local(
                     control.timeline(), control.checkpoint(), true, control.systemId().value());
         }
@@ -138,11 +153,11 @@ public final class DivergenceCheck {
     }
 
     /// PostgreSQL 9.6 does not show this, and is judged by its files.
-    private static boolean hasReplayedAll(PostgresInstance instance) {
+    private boolean hasReplayedAll() {
         try {
-            return instance.postmaster.find() != null
-                    && instance.data.version().atLeast(100_000)
-                    && "t".equals(instance.sql.one("SELECT " + SqlProbe.WAITS_FOR_WAL));
+            return postmaster.find() != null
+                    && data.version().atLeast(100_000)
+                    && "t".equals(sql.one("SELECT " + SqlProbe.WAITS_FOR_WAL));
         } catch (SQLException e) {
             return false;
         }
@@ -150,38 +165,37 @@ public final class DivergenceCheck {
 
     /// Whether a standby may have WAL past a fork point, or on a timeline that the source has
     /// skipped.
-    private static boolean strays(PostgresInstance instance, WalComparison comparison, Deadline by)
+    private boolean strays(WalComparison comparison, Deadline by)
             throws SQLException, InterruptedException {
         Map<Timeline, Lsn> limits = new LinkedHashMap<>();
         comparison.forks().forEach(fork -> limits.put(fork.parent(), fork.at()));
         for (int number = comparison.local().timeline().value() + 1;
                 !limits.isEmpty() && number < comparison.source().timeline().value();
                 number++) {
-            TimelineHistory own = instance.data.history(Timeline.of(number));
+            TimelineHistory own = data.history(Timeline.of(number));
             if (own != null && !own.isEmpty()) {
                 limits.putIfAbsent(Timeline.of(number), own.last().at());
             }
         }
-        WalRecords wal = new WalRecords(instance.data, instance.binaries, instance.runner);
         for (Map.Entry<Timeline, Lsn> limit : limits.entrySet()) {
             if (wal.mayContinue(
-                    limit.getKey(), limit.getValue(), segmentSize(instance, by), by.remaining())) {
+                    limit.getKey(), limit.getValue(), segmentSize(by), by.remaining())) {
                 return true;
             }
         }
         return false;
     }
 
-    private @Nullable Local askRunning(PostgresInstance instance) {
-        Sql.Target target = instance.logins.local();
+    private @Nullable Local askRunning() {
+        Sql.Target target = logins.local();
         // A replication connection accepts no SQL before PostgreSQL 10. A database replication
         // connection needs no separate line in pg_hba.conf.
         try (Connection replication = Sql.open(target.replicating(Sql.Replication.DATABASE))) {
-            boolean standby = "t".equals(instance.sql.one("SELECT pg_is_in_recovery()"));
+            boolean standby = "t".equals(sql.one("SELECT pg_is_in_recovery()"));
             // A running primary has written past any divergence point: use its current position as
             // the end.
             String end =
-                    instance.sql.one(
+                    sql.one(
                             standby
                                     ? "SELECT pg_last_wal_replay_lsn()"
                                     : "SELECT pg_current_wal_lsn()");
@@ -190,8 +204,7 @@ public final class DivergenceCheck {
             SourceHistory.Identity own = SourceHistory.Identity.of(new DriverSession(replication));
             // The policy must see a promotion by hand before it acts on the divergence.
             boolean unnoticed =
-                    !memory.role.wasPrimary()
-                            && "f".equals(instance.sql.one("SELECT pg_is_in_recovery()"));
+                    !role.wasPrimary() && "f".equals(sql.one("SELECT pg_is_in_recovery()"));
             return end == null || unnoticed
                     ? null
                     : new Local(own.timeline(), Lsn.parse(end), true, own.systemId());
@@ -200,16 +213,10 @@ public final class DivergenceCheck {
         }
     }
 
-    private static Divergence compare(
-            PostgresInstance instance,
-            Local local,
-            boolean replayed,
-            ServerAddress address,
-            Deadline by)
+    private Divergence compare(Local local, boolean replayed, ServerAddress address, Deadline by)
             throws SQLException, InterruptedException {
-        try (RemoteSession connection =
-                instance.logins.open(instance.logins.replication(address))) {
-            String refused = instance.sources.refusal(address, connection);
+        try (RemoteSession connection = source.asReplication(address)) {
+            String refused = source.checks().refusal(address, connection);
             if (refused != null) {
                 return new Divergence.Undecided(refused);
             }
@@ -217,7 +224,7 @@ public final class DivergenceCheck {
             WalComparison comparison =
                     new WalComparison(
                             local,
-                            instance.data.history(local.timeline()),
+                            data.history(local.timeline()),
                             new WalComparison.Source(
                                     remote.systemId(),
                                     remote.timeline(),
@@ -227,19 +234,17 @@ public final class DivergenceCheck {
             boolean differs =
                     start != null
                             && new BranchStart(local.timeline(), start.from(), start.to())
-                                    .differs(instance.data, segmentSize(instance, by), connection);
+                                    .differs(data, segmentSize(by), connection);
             Lsn end =
                     comparison.needsEndOfWal()
-                            ? new WalRecords(instance.data, instance.binaries, instance.runner)
-                                    .endOfLast(local.timeline(), local.position(), by.remaining())
+                            ? wal.endOfLast(local.timeline(), local.position(), by.remaining())
                             : null;
-            return comparison.verdict(differs, end, !replayed && strays(instance, comparison, by));
+            return comparison.verdict(differs, end, !replayed && strays(comparison, by));
         }
     }
 
-    private static long segmentSize(PostgresInstance instance, Deadline by)
-            throws SQLException, InterruptedException {
-        ControlFile.Read control = instance.control.recent(by.remaining());
+    private long segmentSize(Deadline by) throws SQLException, InterruptedException {
+        ControlFile.Read control = controlFile.recent(by.remaining());
         if (control == null) {
             throw new SQLException("could not read the local control file");
         }

@@ -5,10 +5,8 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalRecords;
+import io.tamada.pg.format.WalRecords.Commit;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
-import io.tamada.pg.os.Command;
-import io.tamada.pg.os.CommandResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -20,8 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The transactions that a stopped server has committed or prepared after a divergence point. They
@@ -30,15 +26,6 @@ final class LostCommits {
 
     private static final Duration READING_MAX = Duration.ofMinutes(10);
 
-    private static final Pattern COMMIT =
-            Pattern.compile(
-                    "tx:\\s*(\\d+), lsn: ([0-9A-F]+/[0-9A-F]+), prev \\S+ desc: (?:COMMIT|COMMIT_PREPARED|PREPARE)\\b"
-                            + "(?:.*?(\\d{4}-\\d\\d-\\d\\d [\\d:.]+ UTC))?");
-
-    /// Matches the last position that `pg_waldump` read. It usually ends with an error, because it
-    /// does not know where the WAL ends.
-    private static final Pattern REACHED =
-            Pattern.compile("record (?:at|after) ([0-9A-F]+/[0-9A-F]+)");
 
     /// The WAL of the local data.
     ///
@@ -46,9 +33,9 @@ final class LostCommits {
     /// @param known a position that it is known to reach
     record Wal(Timeline timeline, Lsn known, long segmentSize) {}
 
-    private record Commit(String transaction, Lsn at, String time) {}
 
-    private final PostgresInstance instance;
+    private final DataDirectory data;
+    private final WalRecords records;
     private final Wal wal;
     private final Fork fork;
     private long count;
@@ -58,15 +45,16 @@ final class LostCommits {
     /// Why there may be more; null if all WAL was read.
     private @Nullable String gap;
 
-    private LostCommits(PostgresInstance instance, Wal wal, Fork fork) {
-        this.instance = instance;
+    private LostCommits(DataDirectory data, WalRecords records, Wal wal, Fork fork) {
+        this.data = data;
+ this.records = records;
         this.wal = wal;
         this.fork = fork;
     }
 
-    static LostCommits after(Fork fork, PostgresInstance instance, Wal wal)
+    static LostCommits after(Fork fork, DataDirectory data, WalRecords records, Wal wal)
             throws IOException, InterruptedException {
-        LostCommits lost = new LostCommits(instance, wal, fork);
+        LostCommits lost = new LostCommits(data, records, wal, fork);
         lost.gap = lost.read(lost::count);
         return lost;
     }
@@ -142,7 +130,7 @@ final class LostCommits {
 
     /// Returns the segments that hold them, and the history files.
     List<Path> files() throws IOException {
-        Path directory = instance.data.walDirectory();
+        Path directory = data.walDirectory();
         List<Path> files = new ArrayList<>();
         segments().forEach(segment -> files.add(directory.resolve(segment.name())));
         DataDirectory.names(directory, name -> name.endsWith(".history"))
@@ -161,13 +149,13 @@ final class LostCommits {
     /// Returns the segments with WAL after the divergence point, in the order of their names.
     private List<WalSegment> written() throws IOException {
         List<WalSegment> found = new ArrayList<>();
-        for (Path file : instance.data.segments().sorted().toList()) {
+        for (Path file : data.segments().sorted().toList()) {
             WalSegment segment =
                     WalSegment.parse(String.valueOf(file.getFileName()), wal.segmentSize());
             if (segment != null
                     && !segment.timeline().isBefore(fork.timeline())
                     && segment.end().isAfter(fork.at())
-                    && segment.isBegunIn(instance.data.walDirectory())) {
+                    && segment.isBegunIn(data.walDirectory())) {
                 found.add(segment);
             }
         }
@@ -182,7 +170,7 @@ final class LostCommits {
         String problem = null;
         TimelineHistory history =
                 Objects.requireNonNullElse(
-                        instance.data.effectiveHistory(wal.timeline()), TimelineHistory.EMPTY);
+                        data.effectiveHistory(wal.timeline()), TimelineHistory.EMPTY);
         for (TimelineHistory.Switch ended : history.switches()) {
             if (!ended.parent().isBefore(fork.timeline()) && ended.at().isAfter(from)) {
                 String found = read(ended.parent(), from, ended.at(), sink);
@@ -209,37 +197,16 @@ final class LostCommits {
         if (first == null) {
             return from.isBefore(needed) ? missing(timeline, from) : null;
         }
-        WalSegment last = first.lastIn(instance.data.walDirectory(), end);
-        Command command =
-                new WalRecords(instance.data, instance.binaries, instance.runner)
-                        .reader(
-                                first,
-                                last,
-                                Lsn.max(from, first.start()),
-                                "--rmgr=Transaction",
-                                "--end="
-                                        + (end == null || end.isAfter(last.end())
-                                                ? last.end()
-                                                : end))
-                        .with("TZ", "UTC")
-                        .onOutputLine(line -> {
-                            Matcher m = COMMIT.matcher(line);
-                            if (m.find()) {
-                                String time = Objects.requireNonNullElse(m.group(3), "");
-                                sink.accept(new Commit(m.group(1), Lsn.parse(m.group(2)), time));
-                            }
-                        });
-        CommandResult result = instance.runner.run(command, READING_MAX);
+        WalSegment last = first.lastIn(data.walDirectory(), end);
+        WalRecords.Unread unread = records.commits(first, last, Lsn.max(from, first.start()), end == null || end.isAfter(last.end()) ? last.end() : end, sink, READING_MAX);
         if (first.start().isAfter(from)) {
             return missing(timeline, from);
         }
-        if (result.succeeded()) {
+        if (unread == null) {
             return last.end().isBefore(needed) ? missing(timeline, last.end()) : null;
         }
-        Matcher reached = REACHED.matcher(result.err());
-        return reached.find() && !Lsn.parse(reached.group(1)).isBefore(needed)
-                ? null
-                : result.problem("pg_waldump");
+        Lsn reached = unread.from();
+        return reached != null && !reached.isBefore(needed) ? null : unread.problem();
     }
 
     private String missing(Timeline timeline, Lsn position) {

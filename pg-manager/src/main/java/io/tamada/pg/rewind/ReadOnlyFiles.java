@@ -1,7 +1,6 @@
 package io.tamada.pg.rewind;
 
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -28,18 +27,21 @@ final class ReadOnlyFiles implements AutoCloseable {
     private static final Set<String> SERVER_ONLY =
             Set.of("base", "global", "pg_tblspc", "pg_wal", "pg_xlog");
 
-    private final PostgresInstance instance;
-    private final ServerAddress source;
     private final Map<Path, Set<PosixFilePermission>> original = new HashMap<>();
 
-    ReadOnlyFiles(PostgresInstance instance, ServerAddress source) {
-        this.instance = instance;
+    private final DataDirectory data;
+    private final RewindSource source;
+    private final ServerAddress address;
+
+    ReadOnlyFiles(DataDirectory data, RewindSource source, ServerAddress address) {
+        this.data = data;
         this.source = source;
+        this.address = address;
     }
 
     /// @throws IOException if a file that `pg_rewind` would overwrite stays read-only
     void makeWritable() throws IOException {
-        for (Path entry : DataDirectory.entries(instance.data.root())) {
+        for (Path entry : DataDirectory.entries(data.root())) {
             if (!SERVER_ONLY.contains(entry.getFileName().toString())) {
                 makeWritable(entry);
             }
@@ -78,8 +80,8 @@ final class ReadOnlyFiles implements AutoCloseable {
     }
 
     private boolean sourceHas(Path file) throws IOException {
-        String name = instance.data.root().relativize(file).toString();
-        try (RemoteSession connection = instance.logins.open(instance.logins.asRewind(source))) {
+        String name = data.root().relativize(file).toString();
+        try (RemoteSession connection = source.asRewind(address)) {
             return connection.one("SELECT size FROM pg_stat_file(" + Sql.literal(name) + ", true)")
                     != null;
         } catch (SQLException e) {

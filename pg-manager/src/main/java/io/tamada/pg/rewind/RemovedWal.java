@@ -3,8 +3,8 @@ package io.tamada.pg.rewind;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.data.StagedSegment;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.source.RemoteWal;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -26,18 +26,24 @@ final class RemovedWal {
     private static final System.Logger LOG = System.getLogger(RemovedWal.class.getName());
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
-    private final PostgresInstance instance;
-    private final ServerAddress source;
-    private final TimelineHistory history;
-
     /// How far back the checkpoint is remains unknown, and each attempt reads all of the way again.
     /// So the number doubles.
     private long batch = 1;
 
+    private final DataDirectory data;
+    private final RewindSource source;
+    private final ServerAddress address;
+    private final TimelineHistory history;
+
     /// @param history that of the source
-    RemovedWal(PostgresInstance instance, ServerAddress source, TimelineHistory history) {
-        this.instance = instance;
+    RemovedWal(
+            DataDirectory data,
+            RewindSource source,
+            ServerAddress address,
+            TimelineHistory history) {
+        this.data = data;
         this.source = source;
+        this.address = address;
         this.history = history;
     }
 
@@ -45,14 +51,13 @@ final class RemovedWal {
     ///
     /// @return whether that segment is there now
     boolean fetch(String wanted) {
-        Path directory = instance.data.walDirectory();
+        Path directory = data.walDirectory();
         if (Files.exists(directory.resolve(wanted))) {
             // The failure has another cause.
             return false;
         }
-        long size = new HistoryFiles(instance.data).segmentSize();
-        try (RemoteSession session =
-                instance.logins.open(instance.logins.asRewind(source).withTimeout(READ_TIMEOUT))) {
+        long size = new HistoryFiles(data).segmentSize();
+        try (RemoteSession session = source.asRewind(address, READ_TIMEOUT)) {
             List<String> names =
                     RemoteWal.names(session).stream()
                             .filter(name -> name.compareTo(wanted) <= 0 && isShared(name, size))
@@ -72,7 +77,7 @@ final class RemovedWal {
                 StagedSegment.install(
                         directory,
                         name,
-                        file -> RemoteWal.download(session, name, size, instance.data, file));
+                        file -> RemoteWal.download(session, name, size, data, file));
             }
             batch *= 2;
         } catch (SQLException | IOException e) {

@@ -3,12 +3,13 @@ package io.tamada.pg.rewind;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.action.Action;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.os.OwnUser;
+import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -50,10 +51,14 @@ final class SavedWal {
 
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
 
-    private final PostgresInstance instance;
+    private final ServerSettings settings;
+    private final DataStore store;
+    private final DataDirectory data;
 
-    SavedWal(PostgresInstance instance) {
-        this.instance = instance;
+    SavedWal(ServerSettings settings, DataStore store) {
+        this.settings = settings;
+        this.store = store;
+        data = store.directory();
     }
 
     /// Returns the directories with commits that clients may have seen acknowledged.
@@ -141,7 +146,7 @@ final class SavedWal {
         List<String> problems = new ArrayList<>();
         for (Path place : places()) {
             try {
-                check(place, instance.data.segmentSize() + RESERVE_BYTES);
+                check(place, data.segmentSize() + RESERVE_BYTES);
                 return null;
             } catch (IOException e) {
                 problems.add(place + " (" + Errors.text(e) + ")");
@@ -158,7 +163,7 @@ final class SavedWal {
         String type = fileSystem(place);
         if (!isConfigured(place)
                 && IN_MEMORY.contains(type)
-                && !type.equals(fileSystem(instance.data.walDirectory()))) {
+                && !type.equals(fileSystem(data.walDirectory()))) {
             throw new IOException("it is in memory");
         }
         long free = existing.toFile().getUsableSpace();
@@ -184,7 +189,7 @@ final class SavedWal {
                         System.Logger.Level.INFO,
                         "Deleting {0} to make room for newer WAL",
                         directory);
-                instance.store.delete(
+                store.delete(
                         Action.DELETE_UNCONFIRMED_WAL,
                         "newer WAL needs the room",
                         List.of(directory));
@@ -216,7 +221,7 @@ final class SavedWal {
     }
 
     private String prefix() {
-        return instance.settings.name.value().replace('/', '_') + "-";
+        return settings.name.value().replace('/', '_') + "-";
     }
 
     /// A default place may be in a directory that everyone can write to.
@@ -238,7 +243,7 @@ final class SavedWal {
     }
 
     private boolean isConfigured(Path place) {
-        return place.equals(instance.settings.keepDivergedWal);
+        return place.equals(settings.keepDivergedWal);
     }
 
     /// A container's own file system is deleted with the container, so it comes last.
@@ -251,21 +256,21 @@ final class SavedWal {
     }
 
     private List<Path> places() {
-        Path root = instance.data.root();
-        Path data = Mounts.target(root);
-        Path wal = Mounts.target(instance.data.walDirectory());
+        Path root = data.root();
+        Path real = Mounts.target(root);
+        Path wal = Mounts.target(data.walDirectory());
         String unique = SideFile.DIVERGED_WAL.nameElsewhere(root);
         return Stream.of(
-                        instance.settings.keepDivergedWal,
+                        settings.keepDivergedWal,
                         SideFile.DIVERGED_WAL.of(root),
-                        SideFile.DIVERGED_WAL.of(data),
+                        SideFile.DIVERGED_WAL.of(real),
                         SideFile.DIVERGED_WAL.of(wal),
                         Path.of(System.getProperty("user.home", "."))
                                 .toAbsolutePath()
                                 .resolve(unique),
-                        instance.settings.pgpass.resolveSibling(unique))
+                        settings.pgpass.resolveSibling(unique))
                 .filter(Objects::nonNull)
-                .filter(place -> Stream.of(data, wal).noneMatch(Mounts.target(place)::startsWith))
+                .filter(place -> Stream.of(real, wal).noneMatch(Mounts.target(place)::startsWith))
                 .distinct()
                 .toList();
     }

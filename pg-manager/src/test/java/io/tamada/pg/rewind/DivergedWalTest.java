@@ -96,10 +96,17 @@ class DivergedWalTest {
 
     private String save(ClusterStatus status) throws IOException {
         try (Background background = new Background(new SystemTime())) {
-            DivergedWal wal = new DivergedWal(background);
+            PostgresInstance site = one.site();
+            DivergedWal wal =
+                    new DivergedWal(
+                            background,
+                            () -> site.settings,
+                            site.store,
+                            site.control,
+                            new WalRecords(site.data, site.binaries, site.runner),
+                            new RewindSource(() -> site.settings, site.logins, site.sources));
             wal.expect(status);
-            return Objects.requireNonNull(
-                    wal.save(one.site(), two.site().logins.localAddress(false), true));
+            return Objects.requireNonNull(wal.save(two.site().logins.localAddress(false), true));
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

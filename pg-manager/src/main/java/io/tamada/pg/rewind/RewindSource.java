@@ -1,0 +1,81 @@
+package io.tamada.pg.rewind;
+
+import io.tamada.ha.model.Upstream;
+import io.tamada.pg.format.SourceHistory;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.login.ToolLogin;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.SourceCheck;
+import io.tamada.pg.sql.RemoteSession;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The server with which the local data is compared, and from which it is rewound.
+public final class RewindSource {
+
+    private static final System.Logger LOG = System.getLogger(RewindSource.class.getName());
+
+    private final Supplier<ServerSettings> settings;
+    private final Logins logins;
+    private final SourceCheck sources;
+
+    public RewindSource(Supplier<ServerSettings> settings, Logins logins, SourceCheck sources) {
+        this.settings = settings;
+        this.logins = logins;
+        this.sources = sources;
+    }
+
+    /// Returns null if the upstream is no server. A site can have several hosts.
+    @Nullable ServerAddress address(Upstream upstream) {
+        return RecoverySettings.address(upstream, settings.get());
+    }
+
+    /// Returns the checks of what kind of server an address leads to.
+    SourceCheck checks() {
+        return sources;
+    }
+
+    RemoteSession asReplication(ServerAddress source) throws SQLException {
+        return logins.open(logins.replication(source));
+    }
+
+    RemoteSession asRewind(ServerAddress source) throws SQLException {
+        return logins.open(logins.asRewind(source));
+    }
+
+    RemoteSession asRewind(ServerAddress source, Duration timeout) throws SQLException {
+        return logins.open(logins.asRewind(source).withTimeout(timeout));
+    }
+
+    /// Returns the login for `pg_rewind`.
+    ToolLogin forTool(ServerAddress source) throws IOException, InterruptedException {
+        return logins.forTool(source, logins.rewindRole(), settings.get().database);
+    }
+
+    SourceHistory history(ServerAddress source) throws SQLException {
+        try (RemoteSession connection = asReplication(source)) {
+            return SourceHistory.read(connection);
+        }
+    }
+
+    /// The rewound data is consistent only at the source's WAL insert position. An idle source may
+    /// not have flushed that far, and after a page header no record ends there. A commit passes it,
+    /// and needs no privilege.
+    void writeWal(ServerAddress source) {
+        try (RemoteSession connection = asRewind(source)) {
+            connection.rows(
+                    "SELECT set_config('synchronous_commit', 'local', false), txid_current()");
+        } catch (SQLException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not make the source write WAL, so this standby accepts connections only after the next write there: {0}",
+                    Sql.problem(e));
+        }
+    }
+}
