@@ -6,7 +6,6 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Problem;
@@ -15,7 +14,6 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.model.WalShortage;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.Divergence;
@@ -32,17 +30,22 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.Configuration;
+import io.tamada.pg.data.DataLocation;
+import io.tamada.pg.data.DataState;
 import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.health.ClosedStandbyProbe;
+import io.tamada.pg.health.ConnectionCheck;
 import io.tamada.pg.health.HealthWatch;
+import io.tamada.pg.health.LocalWal;
 import io.tamada.pg.health.MissingWalDetector;
-import io.tamada.pg.health.PositionProbe;
-import io.tamada.pg.health.ReplayTime;
+import io.tamada.pg.health.Probes;
+import io.tamada.pg.health.ServerAnswers;
 import io.tamada.pg.health.ServerReadBack;
 import io.tamada.pg.health.ServerStateProbe;
+import io.tamada.pg.health.StandbyTimeline;
 import io.tamada.pg.health.StandbyWatch;
+import io.tamada.pg.health.StoppedProbe;
 import io.tamada.pg.health.StorageProbe;
-import io.tamada.pg.health.WalSpace;
 import io.tamada.pg.hooks.Callbacks;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.hooks.TaskScripts;
@@ -68,13 +71,20 @@ import io.tamada.pg.source.LastUpstream;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.task.Launch;
+import io.tamada.pg.task.PreparedRecovery;
 import io.tamada.pg.task.Promotion;
 import io.tamada.pg.task.PromotionCheckpoint;
+import io.tamada.pg.task.Readiness;
 import io.tamada.pg.task.ReplayBlockers;
 import io.tamada.pg.task.ReplayRelease;
+import io.tamada.pg.task.ServerStart;
 import io.tamada.pg.task.ServerStop;
 import io.tamada.pg.task.Shutdown;
 import io.tamada.pg.task.ShutdownCheckpoints;
+import io.tamada.pg.task.StartChecks;
+import io.tamada.pg.task.StartDirectories;
+import io.tamada.pg.task.StartFiles;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
@@ -89,7 +99,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -118,7 +127,6 @@ public final class PostgresManager implements PostgresControl {
     private final KeptSession session = new KeptSession(this::openSession);
     private final Changes changes = new Changes();
     private final Background background;
-    private final StandbyWatch standbys;
 
     /// With its own runner, because the commands of the server's count as the progress of a task.
     private final Callbacks scripts = new Callbacks(new CommandRunner());
@@ -128,14 +136,8 @@ public final class PostgresManager implements PostgresControl {
 
     private final RoleCallbacks callbacks = new RoleCallbacks(this::runCallback);
     private final StorageProbe storage;
-    private final MissingWalDetector walDetector;
-    private final ServerStateProbe look;
-    private final ClosedStandbyProbe closed;
+    private final Probes probes;
 
-    private final ReplayTime replay = new ReplayTime();
-    private final PositionProbe positions = new PositionProbe();
-    private final HealthWatch health;
-    private final ServerReadBack readBack;
     private final PublishedAddress address;
     private final PromotionCheckpoint checkpoint;
     private final Configuration configuration;
@@ -157,10 +159,6 @@ public final class PostgresManager implements PostgresControl {
     /// What the server itself has answered to the last probe.
     private volatile LocalPostgres answer = new LocalPostgres.NoData(null);
 
-    private volatile boolean isPrimary;
-    private volatile boolean refusesQueries;
-    private volatile @Nullable Lsn redo;
-    private volatile @Nullable WalShortage walShortage;
     private volatile DataFacts dataFacts = DataFacts.NONE;
     private volatile @Nullable Long detachedSinceNanos;
 
@@ -193,7 +191,6 @@ public final class PostgresManager implements PostgresControl {
         this.time = time;
         local = settings;
         background = new Background(time);
-        standbys = new StandbyWatch(background, session, changes);
         flushes = background.job("copy-mark");
         current = settings;
         instance = new PostgresInstance(() -> current, runner, actions, session, memory.creation);
@@ -203,15 +200,11 @@ public final class PostgresManager implements PostgresControl {
         storage =
                 new StorageProbe(
                         background,
-                        memory,
-                        () -> instance.data,
+                        memory.creation,
+                        instance.data,
                         this::detachment,
                         changes::notifyListeners,
                         this::maintainFiles);
-        walDetector = new MissingWalDetector(background, changes);
-        closed = new ClosedStandbyProbe(time, memory);
-
-        health = new HealthWatch(background, memory, walDetector, changes, () -> instance);
 
         checkpoint =
                 new PromotionCheckpoint(
@@ -264,8 +257,7 @@ public final class PostgresManager implements PostgresControl {
                         memory,
                         configuration,
                         callbacks);
-        look = new ServerStateProbe(time, memory, changes, walDetector, replication);
-        readBack = new ServerReadBack(background, configuration::editedFiles);
+        probes = probes();
         RewindSource rewindSource =
                 new RewindSource(() -> current, instance.logins, instance.sources);
         divergence =
@@ -325,13 +317,149 @@ public final class PostgresManager implements PostgresControl {
                                 new ServerEvents(memory.run, memory.role, callbacks, changes)),
                         new Promotion(
                                 background,
-                                memory,
+                                instance.data,
+                                instance.postmaster,
+                                session,
+                                instance.closed,
+                                memory.role,
                                 configuration,
                                 changes,
                                 target,
                                 archive,
                                 taskScripts,
-                                replayBlockers()));
+                                replayBlockers()),
+                        serverStart());
+    }
+
+    private Probes probes() {
+        PostgresInstance i = instance;
+        Supplier<ServerSettings> settings = () -> current;
+        MissingWalDetector walDetector =
+                new MissingWalDetector(
+                        background,
+                        settings,
+                        i.data,
+                        i.files,
+                        i.control,
+                        i.logins,
+                        new LocalWal(i.data, i.files, i.postmaster, session),
+                        changes);
+        ServerAnswers answers =
+                new ServerAnswers(
+                        settings,
+                        i.data,
+                        i.files,
+                        i.autoConf,
+                        i.checkpointer,
+                        i.ownWal,
+                        new StandbyTimeline(i.data, i.logins),
+                        memory.ordered,
+                        memory.role,
+                        memory.files,
+                        changes,
+                        replication);
+        StoppedProbe stopped =
+                new StoppedProbe(
+                        i.data, i.control, i.postmaster, i.store, memory.run, memory.hostFaults);
+        return new Probes(
+                time,
+                i.data,
+                session,
+                memory.ordered,
+                target,
+                new ServerStateProbe(
+                        time,
+                        i.data,
+                        i.control,
+                        i.postmaster,
+                        session,
+                        memory.creation,
+                        memory.run,
+                        memory.role,
+                        changes,
+                        stopped,
+                        answers,
+                        walDetector),
+                answers,
+                new ClosedStandbyProbe(
+                        time,
+                        i.data,
+                        i.files,
+                        i.programs,
+                        i.postmaster,
+                        i.closed,
+                        memory.creation,
+                        memory.role,
+                        memory.files),
+                walDetector,
+                new HealthWatch(
+                        time,
+                        i.data,
+                        i.postmaster,
+                        session,
+                        runner,
+                        memory.creation,
+                        memory.ordered,
+                        walDetector,
+                        new ConnectionCheck(background, i.postmaster, i.logins, session, changes)),
+                new StandbyWatch(background, session, changes),
+                new ServerReadBack(
+                        background,
+                        settings,
+                        i.files,
+                        i.logins,
+                        session,
+                        configuration::editedFiles));
+    }
+
+    private ServerStart serverStart() {
+        PostgresInstance i = instance;
+        Supplier<ServerSettings> settings = () -> current;
+        return new ServerStart(
+                time,
+                i.postmaster,
+                configuration,
+                archive,
+                new StartChecks(i.data, i.store, i.programs, i.postmaster, i.orphans, i.writers),
+                new PreparedRecovery(
+                        settings,
+                        i.data,
+                        i.control,
+                        i.files,
+                        i.programs,
+                        i.store,
+                        i.logins,
+                        i.sources,
+                        memory.role),
+                new StartFiles(
+                        settings,
+                        i.data,
+                        i.control,
+                        i.programs,
+                        i.logins,
+                        i.store,
+                        archive,
+                        configuration,
+                        memory.ordered,
+                        memory.role,
+                        memory.files),
+                new StartDirectories(
+                        settings, i.data, i.files, i.autoConf, i.programs, i.postmaster),
+                new Launch(
+                        time,
+                        settings,
+                        i.data,
+                        i.binaries,
+                        i.files,
+                        i.postmaster,
+                        memory.fences,
+                        memory.run,
+                        changes),
+                new Readiness(time, i.data, i.postmaster, session, i.closed, memory.creation),
+                i.checkpointer,
+                memory.run,
+                memory.hostFaults,
+                changes);
     }
 
     private ReplayBlockers replayBlockers() {
@@ -491,12 +619,10 @@ public final class PostgresManager implements PostgresControl {
         PostgresInstance now = instance;
         Consumer<LocalPostgres> probed = callbacks.probeBegins();
 
-        LocalPostgres asked = look.look(now, by);
+        Probes.Look look = probes.look(by);
+        LocalPostgres asked = look.asked();
+        LocalPostgres seen = look.seen();
         answer = asked;
-        LocalPostgres.Standby byFiles =
-                asked instanceof LocalPostgres.Starting ? closed.look(now) : null;
-        refusesQueries = byFiles != null;
-        LocalPostgres seen = target.checked(byFiles == null ? asked : byFiles);
         if (!memory.creation.isBootstrapping()) {
             probed.accept(asked);
         }
@@ -511,7 +637,7 @@ public final class PostgresManager implements PostgresControl {
         dataFacts =
                 new DataFacts(
                         now.store.location(),
-                        look.history(now, seen),
+                        probes.history(seen),
                         now.postmaster.fault() == null
                                 ? now.store.interrupted()
                                 : DataFacts.Interrupted.NOTHING,
@@ -520,17 +646,6 @@ public final class PostgresManager implements PostgresControl {
                         promotions.isKnown()
                                 ? new HistoryFiles(now.data).newest(promotions.timeline())
                                 : 0);
-        if (look.takeReload()) {
-            health.reloaded();
-            readBack.reloaded();
-        }
-        health.update(seen);
-        standbys.update(seen, memory.ordered.cluster());
-        readBack.update(now, asked);
-        redo = asked.running() == null ? null : look.redo();
-        walShortage = WalSpace.shortage(now, asked, redo);
-        replay.update(asked, look.hasRecoveryConflict() || readBack.delaysReplay(), time.nanos());
-        isPrimary = seen instanceof LocalPostgres.Primary;
         replication.observe(asked, memory.creation.isBootstrapping());
         archive.observe(asked, seen, dataFacts.history());
         return seen;
@@ -556,30 +671,17 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
             throws InterruptedException {
-        LocalPostgres asked = positions.recheck(instance, seen, by);
-        LocalPostgres.Standby byFiles =
-                asked == null && refusesQueries ? closed.look(instance) : null;
-        return byFiles != null && Objects.equals(byFiles.timeline(), seen.timeline())
-                ? byFiles
-                : asked;
+        return probes.recheck(seen, by);
     }
 
     @Override
     public PostgresFacts facts() {
-        return PostgresFacts.builder()
+        return probes.facts()
                 .storageFault(storageFault())
-                .missingWal(walDetector.missing())
                 .data(dataFacts)
-                .health(health.health())
                 .origin(origin.current())
-                .commitsWait(standbys.commitsWait())
-                .asynchronousDefaults(look.hasAsynchronousDefaults())
-                .recoveryConflict(look.hasRecoveryConflict())
                 .copied(instance.store.isCopy())
-                .redo(redo)
-                .walShortage(walShortage)
                 .slotRecord(replication.slotRecord())
-                .refusesQueries(refusesQueries)
                 .restores(instance.settings.bootstrap.custom() != null)
                 .lastUpstream(lastUpstream.current())
                 .hostFault(memory.hostFaults.current(time.nanos()))
@@ -613,13 +715,11 @@ public final class PostgresManager implements PostgresControl {
         return Stream.of(
                         memory.taskProblems.current(),
                         checkpoint.problems(),
-                        readBack.problems(),
+                        probes.problems(),
                         replication.problems(),
                         background.problems(),
                         divergedWal.problems(),
                         archive.problems(),
-                        look.problems(),
-                        refusesQueries ? List.of(ClosedStandbyProbe.PROBLEM) : List.<Problem>of(),
                         configuration.problems(),
                         scripts.problems(instance.settings))
                 .flatMap(List::stream)
@@ -629,10 +729,7 @@ public final class PostgresManager implements PostgresControl {
     /// Returns what the periodic checks of the running server have seen, for
     /// `HostProgram.observations`.
     public Map<String, Object> observations() {
-        Map<String, Object> all =
-                new TreeMap<>(readBack.observations(isPrimary && !look.hasAsynchronousDefaults()));
-        all.putAll(replay.observations());
-        return all;
+        return probes.observations();
     }
 
     /// Both Patroni and Tamada leave a base configuration file and a copy of the dynamic
@@ -728,7 +825,7 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public TaskResult run(PostgresTask task, TaskProgress progress) {
         PostgresInstance now = instance;
-        health.taskBegins(task);
+        probes.taskBegins(task);
         callbacks.taskBegins();
         try {
             configuration.join();
@@ -750,7 +847,7 @@ public final class PostgresManager implements PostgresControl {
             return new TaskResult.Failed(task.title() + " failed: " + Errors.text(e), true);
         } finally {
             callbacks.taskEnds();
-            health.taskEnds();
+            probes.taskEnds();
         }
     }
 

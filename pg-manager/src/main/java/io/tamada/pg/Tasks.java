@@ -73,14 +73,15 @@ final class Tasks {
             Archive archive,
             DivergedWal diverged,
             ServerStop stop,
-            Promotion promotion) {
+            Promotion promotion,
+            ServerStart start) {
         time = background.time();
         settling = background.job("settle-server");
         this.archive = archive;
         this.memory = memory;
         this.configuration = configuration;
         this.callbacks = callbacks;
-        start = new ServerStart(time, memory, configuration, changes, archive);
+        this.start = start;
         this.stop = stop;
         this.promotion = promotion;
         DataStore store = instance.store;
@@ -209,7 +210,6 @@ final class Tasks {
                 String warning = replication.promotionWarning();
                 TaskResult result =
                         promotion.promote(
-                                instance,
                                 order,
                                 progress,
                                 () ->
@@ -292,7 +292,7 @@ final class Tasks {
             long fence)
             throws InterruptedException {
         progress.state(PostgresState.STARTING);
-        TaskResult result = start.start(instance, mode, timeout, fence);
+        TaskResult result = start.start(mode, timeout, fence);
         return started(instance, result, false, progress);
     }
 
@@ -406,8 +406,7 @@ final class Tasks {
         if (upstream == null) {
             configuration.retryFallback();
         }
-        TaskResult result =
-                started(instance, start.start(instance, mode, timeout, fence), true, progress);
+        TaskResult result = started(instance, start.start(mode, timeout, fence), true, progress);
         String fallback =
                 upstream == null && result.succeeded() ? configuration.fallbackReason() : null;
         return fallback == null

@@ -79,8 +79,7 @@ public final class Bootstrap {
         } catch (IOException e) {
             return new TaskResult.Failed("could not resume the bootstrap: " + Errors.text(e), true);
         }
-        return start.start(
-                instance, mode(recovered ? null : custom), settings.get().startTimeout, fence);
+        return start.start(mode(recovered ? null : custom), settings.get().startTimeout, fence);
     }
 
     private static ServerStart.Mode mode(BootstrapSettings.@Nullable Custom custom) {

@@ -2,8 +2,10 @@ package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.Credentials;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,13 +40,12 @@ final class CertificateExpiry {
     private @Nullable X509Certificate served;
 
     /// Called by one thread at a time. It connects only after the server has loaded its files.
-    List<Problem> check(PostgresInstance instance, Instant now)
+    List<Problem> check(ServerSettings settings, KeptSession sql, Logins logins, Instant now)
             throws SQLException, IOException, GeneralSecurityException {
         Map<String, X509Certificate> all = new TreeMap<>();
         String loadTime =
-                instance.sql.one(
-                        "SELECT pg_conf_load_time()::text WHERE current_setting('ssl') = 'on'");
-        ServerAddress address = instance.logins.localAddress(false);
+                sql.one("SELECT pg_conf_load_time()::text WHERE current_setting('ssl') = 'on'");
+        ServerAddress address = logins.localAddress(false);
         if (loadTime != null && !address.host().startsWith("/")) {
             if (served == null || !loadTime.equals(loaded)) {
                 served = ServedCertificate.of(address);
@@ -53,10 +54,7 @@ final class CertificateExpiry {
             all.put("the certificate that PostgreSQL presents", served);
         }
         for (Credentials role :
-                List.of(
-                        instance.settings.superuser,
-                        instance.settings.replication,
-                        instance.settings.rewind)) {
+                List.of(settings.superuser, settings.replication, settings.rewind)) {
             String own = role.tls().get("sslcert");
             read(own)
                     .findFirst()

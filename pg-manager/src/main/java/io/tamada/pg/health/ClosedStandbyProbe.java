@@ -6,10 +6,14 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.data.DataCreation;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
 import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.server.FileState;
 import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.time.Instant;
@@ -18,33 +22,61 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reports a [ClosedStandby] as the standby that it is. Thread-safe.
-public record ClosedStandbyProbe(TimeSource time, ServerRuntimeState memory) {
-    public static final Problem PROBLEM =
+public final class ClosedStandbyProbe {
+    static final Problem PROBLEM =
             AlarmCode.STANDBY_REFUSES_QUERIES.problem(
                     "this standby confirms commits and can be promoted, but accepts no connections",
                     "wait for the transactions on the primary that have more than 64 subtransactions, or end them");
 
+    private final TimeSource time;
+    private final DataDirectory data;
+    private final ConfigFiles files;
+    private final Programs programs;
+    private final Postmaster postmaster;
+    private final ClosedStandby closed;
+    private final DataCreation creation;
+    private final ServerRole role;
+    private final FileState fileState;
+
+    public ClosedStandbyProbe(
+            TimeSource time,
+            DataDirectory data,
+            ConfigFiles files,
+            Programs programs,
+            Postmaster postmaster,
+            ClosedStandby closed,
+            DataCreation creation,
+            ServerRole role,
+            FileState fileState) {
+        this.time = time;
+        this.data = data;
+        this.files = files;
+        this.programs = programs;
+        this.postmaster = postmaster;
+        this.closed = closed;
+        this.creation = creation;
+        this.role = role;
+        this.fileState = fileState;
+    }
+
     /// Returns null unless the server is such a standby.
-    public LocalPostgres.@Nullable Standby look(PostgresInstance instance)
-            throws InterruptedException {
-        Postmaster.Running running = instance.postmaster.find();
+    LocalPostgres.@Nullable Standby look() throws InterruptedException {
+        Postmaster.Running running = postmaster.find();
         ClosedStandby.Wal wal =
-                running == null || memory.creation.isBootstrapping()
-                        ? null
-                        : instance.closed.examine(time.nanos());
+                running == null || creation.isBootstrapping() ? null : closed.examine(time.nanos());
         if (running == null || wal == null) {
             return null;
         }
-        HistoryFiles histories = new HistoryFiles(instance.data);
-        boolean archive = !instance.files.writtenRecoverySetting("restore_command").isEmpty();
+        HistoryFiles histories = new HistoryFiles(data);
+        boolean archive = !files.writtenRecoverySetting("restore_command").isEmpty();
         return new LocalPostgres.Standby(
                 new LocalPostgres.Server(
                         wal.control().systemId(),
-                        instance.programs.version().number(),
+                        programs.version().number(),
                         Instant.ofEpochSecond(running.file().startSeconds()),
                         Timeline.of(histories.timelineAt(wal.end(), wal.timeline().value())),
                         wal.control().rewindable(),
-                        memory.files.pendingRestart(),
+                        fileState.pendingRestart(),
                         List.of(),
                         Map.of()),
                 mayHaveLaterWal(histories, wal) ? Lsn.ZERO : wal.end(),
@@ -52,7 +84,7 @@ public record ClosedStandbyProbe(TimeSource time, ServerRuntimeState memory) {
                 null,
                 false,
                 wal.receiver() != null ? "streaming" : archive ? "in archive recovery" : null,
-                memory.role.upstream(),
+                role.upstream(),
                 null);
     }
 

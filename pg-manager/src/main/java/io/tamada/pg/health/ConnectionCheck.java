@@ -4,14 +4,16 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.Activity;
 import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.Usage;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -30,15 +32,18 @@ import org.jspecify.annotations.Nullable;
 /// session cannot show this, because it survives a hung postmaster and a password change.
 ///
 /// One attempt runs at a time, in the background.
-final class ConnectionCheck {
+public final class ConnectionCheck {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
     private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
 
     private final TimeSource time;
-    private final Changes changes;
     private final Job job;
-    private @Nullable OsProcess postmaster;
+    private final Postmaster postmaster;
+    private final Logins logins;
+    private final KeptSession sql;
+    private final Changes changes;
+    private @Nullable OsProcess checked;
 
     private boolean reloaded;
     private long attemptNanos;
@@ -55,10 +60,18 @@ final class ConnectionCheck {
             Activity activity,
             long postmasterSwitches) {}
 
-    ConnectionCheck(Background background, Changes changes) {
+    public ConnectionCheck(
+            Background background,
+            Postmaster postmaster,
+            Logins logins,
+            KeptSession sql,
+            Changes changes) {
+        this.postmaster = postmaster;
+        this.logins = logins;
+        this.sql = sql;
+        this.changes = changes;
         time = background.time();
         job = background.job("connection-check");
-        this.changes = changes;
     }
 
     /// Null while the last attempt succeeded.
@@ -74,7 +87,7 @@ final class ConnectionCheck {
 
     /// Resets the check when no server should be accepting connections.
     synchronized void forget() {
-        postmaster = null;
+        checked = null;
         finding = null;
         lastFailure = null;
     }
@@ -86,15 +99,11 @@ final class ConnectionCheck {
 
     /// Starts an attempt if one is due: five times per `primary_start_timeout`, and more often when
     /// a failure is suspected.
-    synchronized void check(
-            PostgresInstance instance,
-            OsProcess server,
-            ClusterSettings cluster,
-            boolean suspected) {
+    synchronized void check(OsProcess server, ClusterSettings cluster, boolean suspected) {
         long now = time.nanos();
-        if (!server.equals(postmaster)) {
+        if (!server.equals(checked)) {
             forget();
-            postmaster = server;
+            checked = server;
             attemptNanos = suspected ? now - RETRY_DELAY.toNanos() : now;
         }
         Duration limit =
@@ -109,17 +118,17 @@ final class ConnectionCheck {
         if (job.isDue() && now - attemptNanos >= interval) {
             reloaded = false;
             attemptNanos = now;
-            job.poll(Duration.ZERO, () -> attempt(instance, server, now));
+            job.poll(Duration.ZERO, () -> attempt(server, now));
         }
     }
 
-    private void attempt(PostgresInstance instance, OsProcess server, long begun) {
+    private void attempt(OsProcess server, long begun) {
         Finding found = null;
-        try (Connection _ = Sql.openSecond(instance.logins.local())) {
+        try (Connection _ = Sql.openSecond(logins.local())) {
             lastFailure = null;
-            instance.sql.releaseWalSender();
+            sql.releaseWalSender();
         } catch (SQLException e) {
-            List<OsProcess> processes = ServerProcesses.all(instance.postmaster);
+            List<OsProcess> processes = ServerProcesses.all(postmaster);
             Sample before = lastFailure;
             Sample now =
                     new Sample(
@@ -130,14 +139,14 @@ final class ConnectionCheck {
             lastFailure = now;
             Usage usage = Usage.of(server);
             if (Sql.isLoginTimeout(e)) {
-                knock(instance.logins.local().address());
+                knock(logins.local().address());
             }
             FailedConnection failure =
                     new FailedConnection(
                             ending(e),
                             usage.isStopped(),
                             before == null ? null : since(before, now, usage));
-            Cause cause = failure.cause(failure.needsTcpAttempt() && answersOverTcp(instance));
+            Cause cause = failure.cause(failure.needsTcpAttempt() && answersOverTcp());
             if (cause != null) {
                 found =
                         new Finding(
@@ -155,7 +164,7 @@ final class ConnectionCheck {
     private void report(OsProcess server, @Nullable Finding found) {
         synchronized (this) {
             Finding before = finding;
-            if (!server.equals(postmaster) || (before == null && found == null)) {
+            if (!server.equals(checked) || (before == null && found == null)) {
                 return;
             }
             if (before != null && found != null && before.cause() == found.cause()) {
@@ -191,9 +200,9 @@ final class ConnectionCheck {
     }
 
     /// A deleted socket file blocks the agent, but not TCP clients.
-    private static boolean answersOverTcp(PostgresInstance instance) {
-        Sql.Target tcp = instance.logins.local(false);
-        if (tcp.address().equals(instance.logins.local().address())) {
+    private boolean answersOverTcp() {
+        Sql.Target tcp = logins.local(false);
+        if (tcp.address().equals(logins.local().address())) {
             return false;
         }
         try (Connection _ = Sql.open(tcp)) {

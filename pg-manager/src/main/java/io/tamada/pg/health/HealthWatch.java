@@ -5,54 +5,66 @@ import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.data.DataCreation;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.BackendRecord;
-import io.tamada.pg.os.Background;
+import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.OpenWal;
+import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
-import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.Usage;
+import io.tamada.pg.sql.KeptSession;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Updates the [ServerHealth] after each probe.
 public final class HealthWatch {
 
-    private final TimeSource time;
-    private final ServerRuntimeState memory;
-    private final MissingWalDetector walDetector;
-    private final Supplier<PostgresInstance> instance;
-    private final ConnectionCheck connections;
     private final BackendRecord backend = new BackendRecord();
+    private final TimeSource time;
+    private final DataDirectory data;
+    private final Postmaster postmaster;
+    private final KeptSession sql;
+    private final CommandRunner runner;
+    private final DataCreation creation;
+    private final OrderedSettings ordered;
+    private final MissingWalDetector walDetector;
+    private final ConnectionCheck connections;
     private volatile @Nullable PostgresTask task;
     private volatile @Nullable ProgressMeter meter;
     private boolean starting;
     private volatile ServerHealth health = ServerHealth.UNKNOWN;
 
     public HealthWatch(
-            Background background,
-            ServerRuntimeState memory,
+            TimeSource time,
+            DataDirectory data,
+            Postmaster postmaster,
+            KeptSession sql,
+            CommandRunner runner,
+            DataCreation creation,
+            OrderedSettings ordered,
             MissingWalDetector walDetector,
-            Changes changes,
-            Supplier<PostgresInstance> instance) {
-        time = background.time();
-        this.memory = memory;
+            ConnectionCheck connections) {
+        this.time = time;
+        this.data = data;
+        this.postmaster = postmaster;
+        this.sql = sql;
+        this.runner = runner;
+        this.creation = creation;
+        this.ordered = ordered;
         this.walDetector = walDetector;
-        this.instance = instance;
-        connections = new ConnectionCheck(background, changes);
+        this.connections = connections;
     }
 
-    public ServerHealth health() {
+    ServerHealth health() {
         return health;
     }
 
-    public void taskBegins(PostgresTask begun) {
+    void taskBegins(PostgresTask begun) {
         task = begun;
         meter = null;
         ServerHealth before = health;
@@ -64,17 +76,16 @@ public final class HealthWatch {
                         before.replayDelayed());
     }
 
-    public void reloaded() {
+    void reloaded() {
         connections.reloaded();
     }
 
-    public void taskEnds() {
+    void taskEnds() {
         task = null;
     }
 
-    public void update(LocalPostgres seen) {
-        PostgresInstance now = instance.get();
-        backend.update(now.data.root(), now.sql.backendPid());
+    void update(LocalPostgres seen) {
+        backend.update(data.root(), sql.backendPid());
         health =
                 new ServerHealth(
                         connectionFailure(seen),
@@ -84,20 +95,16 @@ public final class HealthWatch {
     }
 
     private ServerHealth.@Nullable ConnectionFailure connectionFailure(LocalPostgres seen) {
-        PostgresInstance now = instance.get();
         boolean unresponsive = seen instanceof LocalPostgres.Unresponsive;
         Postmaster.Running server =
-                unresponsive || seen.running() != null ? now.postmaster.find() : null;
-        if (server == null || (memory.creation.isBootstrapping() && !unresponsive)) {
+                unresponsive || seen.running() != null ? postmaster.find() : null;
+        if (server == null || (creation.isBootstrapping() && !unresponsive)) {
             connections.forget();
             return null;
         }
         if (server.fault() == null) {
             connections.check(
-                    now,
-                    server.process(),
-                    memory.ordered.cluster(),
-                    unresponsive || now.sql.usesWalSender());
+                    server.process(), ordered.cluster(), unresponsive || sql.usesWalSender());
         } else {
             connections.forget();
         }
@@ -112,9 +119,7 @@ public final class HealthWatch {
         boolean stopping = seen instanceof LocalPostgres.Stopping;
         starting = seen instanceof LocalPostgres.Starting;
         boolean recovers =
-                starting
-                        || (memory.creation.isBootstrapping()
-                                && seen instanceof LocalPostgres.Standby);
+                starting || (creation.isBootstrapping() && seen instanceof LocalPostgres.Standby);
         if (task == null && !stopping && !recovers) {
             meter = null;
             return null;
@@ -125,27 +130,23 @@ public final class HealthWatch {
             current = ProgressMeter.ofWork(time, () -> workers(course));
             meter = current;
         }
-        List<String> programs = List.copyOf(instance.get().runner.running().values());
+        List<String> programs = List.copyOf(runner.running().values());
         return new ServerHealth.Progress(
                 programs.isEmpty() ? "PostgreSQL" : programs.getFirst(), current.stalled());
     }
 
     /// Sessions and WAL senders are excluded: they may be busy while the task is stalled.
     private List<OsProcess> workers(RecoveryCourse course) {
-        PostgresInstance now = instance.get();
         List<OsProcess> workers =
                 new ArrayList<>(
-                        ServerProcesses.withDescendants(
-                                List.copyOf(now.runner.running().keySet())));
-        List<OsProcess> startup = ServerProcesses.startup(now.postmaster);
+                        ServerProcesses.withDescendants(List.copyOf(runner.running().keySet())));
+        List<OsProcess> startup = ServerProcesses.startup(postmaster);
         if (starting && !startup.isEmpty()) {
             OsProcess process = startup.getFirst();
             course.sample(
                     process.pid(),
                     OpenWal.ofRecovery(process),
-                    startup.size() == 1
-                            && Usage.of(process).sleeps()
-                            && now.data.hasStandbySignal());
+                    startup.size() == 1 && Usage.of(process).sleeps() && data.hasStandbySignal());
         }
         if (starting && course.repeats()) {
             return workers;
@@ -153,7 +154,7 @@ public final class HealthWatch {
         workers.addAll(startup);
         // A promotion does not wait for a restart point.
         if (!(task instanceof PostgresTask.Promote)) {
-            workers.addAll(ServerProcesses.checkpointer(now.postmaster));
+            workers.addAll(ServerProcesses.checkpointer(postmaster));
         }
         return workers;
     }

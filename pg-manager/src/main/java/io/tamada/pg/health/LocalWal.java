@@ -3,15 +3,17 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalEnd;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.OpenWal;
+import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.ConflictingQueries;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
@@ -39,31 +41,40 @@ public final class LocalWal {
     private static final Pattern BACKUP_START =
             Pattern.compile("START WAL LOCATION: (\\p{XDigit}{1,8}/\\p{XDigit}{1,8})");
 
-    private LocalWal() {}
+    private final DataDirectory data;
+    private final ConfigFiles files;
+    private final Postmaster postmaster;
+    private final KeptSession sql;
+
+    public LocalWal(DataDirectory data, ConfigFiles files, Postmaster postmaster, KeptSession sql) {
+        this.data = data;
+        this.files = files;
+        this.postmaster = postmaster;
+        this.sql = sql;
+    }
 
     /// Whether replay rests in the middle of its WAL.
-    static boolean hasMoreToReplay(PostgresInstance instance) {
-        OsProcess startup = ServerProcesses.listedStartup(instance.postmaster);
+    boolean hasMoreToReplay() {
+        OsProcess startup = ServerProcesses.listedStartup(postmaster);
         return (startup != null && OpenWal.segment(startup) != null && startup.isSleeping())
-                || holdsBack(instance);
+                || holdsBack();
     }
 
     /// Returns the segment from which a stream would continue the local WAL; null if the files
     /// cannot be read.
     ///
     /// @param position a position that the server has reached; null if it has reported none
-    static @Nullable WalSegment needed(
-            PostgresInstance instance, ControlFile.Read control, @Nullable Lsn position) {
+    @Nullable WalSegment needed(ControlFile.Read control, @Nullable Lsn position) {
         long size = control.segmentSize();
         try {
-            Lsn from = position == null || position.isZero() ? redo(instance, control) : position;
+            Lsn from = position == null || position.isZero() ? redo(control) : position;
             Timeline own = control.control().latestTimeline();
-            HistoryFiles histories = new HistoryFiles(instance.data);
+            HistoryFiles histories = new HistoryFiles(data);
             int newest = histories.newest(own.value());
             Timeline latest =
                     histories.forkOf(newest, own.value()) == null ? own : Timeline.of(newest);
-            TimelineHistory history = instance.data.effectiveHistory(latest);
-            Path directory = instance.data.walDirectory();
+            TimelineHistory history = data.effectiveHistory(latest);
+            Path directory = data.walDirectory();
             Map<Lsn, Timeline> written = new HashMap<>();
             for (String name : DataDirectory.names(directory, _ -> true)) {
                 WalSegment segment = WalSegment.parse(name, size);
@@ -91,14 +102,12 @@ public final class LocalWal {
     }
 
     /// Returns where recovery begins.
-    private static Lsn redo(PostgresInstance instance, ControlFile.Read control)
-            throws IOException {
+    private Lsn redo(ControlFile.Read control) throws IOException {
         Matcher label =
                 BACKUP_START.matcher(
-                        instance.data.hasBackupLabel()
+                        data.hasBackupLabel()
                                 ? Files.readString(
-                                        instance.data.file("backup_label"),
-                                        StandardCharsets.ISO_8859_1)
+                                        data.file("backup_label"), StandardCharsets.ISO_8859_1)
                                 : "");
         String redo =
                 label.find()
@@ -117,12 +126,12 @@ public final class LocalWal {
                                         .after(segment.start()));
     }
 
-    public static boolean holdsBack(PostgresInstance instance) {
+    boolean holdsBack() {
         try {
             // PostgreSQL 9.6 does not show its startup process.
-            return instance.data.version().atLeast(100_000)
-                    ? "t".equals(instance.sql.one(HOLDS_BACK))
-                    : !instance.files.recoverySetting("recovery_min_apply_delay").isEmpty();
+            return data.version().atLeast(100_000)
+                    ? "t".equals(sql.one(HOLDS_BACK))
+                    : !files.recoverySetting("recovery_min_apply_delay").isEmpty();
         } catch (SQLException e) {
             // Before it is consistent, a server neither delays nor pauses.
             return !Sql.isStarting(e);

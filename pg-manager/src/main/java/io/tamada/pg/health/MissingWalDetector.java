@@ -1,12 +1,15 @@
 package io.tamada.pg.health;
 
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.OsProcess;
@@ -14,6 +17,8 @@ import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.OpenWal;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerProcesses;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -21,6 +26,7 @@ import io.tamada.pg.sql.WalStream;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Diagnoses why a standby receives no WAL, in particular whether the source has removed the next
@@ -36,8 +42,14 @@ public final class MissingWalDetector {
     private static final Duration ANSWER = Duration.ofSeconds(3);
 
     private final TimeSource time;
-    private final Changes changes;
     private final Job job;
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final ConfigFiles files;
+    private final ControlFile control;
+    private final Logins logins;
+    private final LocalWal localWal;
+    private final Changes changes;
     private @Nullable Wait wait;
 
     private @Nullable Finding finding;
@@ -69,10 +81,24 @@ public final class MissingWalDetector {
 
     private record Finding(String problem, boolean archive, long sinceNanos) {}
 
-    public MissingWalDetector(Background background, Changes changes) {
+    public MissingWalDetector(
+            Background background,
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            ConfigFiles files,
+            ControlFile control,
+            Logins logins,
+            LocalWal localWal,
+            Changes changes) {
+        this.settings = settings;
+        this.data = data;
+        this.files = files;
+        this.control = control;
+        this.logins = logins;
+        this.localWal = localWal;
+        this.changes = changes;
         time = background.time();
         job = background.job("wal-supply");
-        this.changes = changes;
     }
 
     /// Returns the missing WAL; null if none is known to be missing.
@@ -104,8 +130,30 @@ public final class MissingWalDetector {
         return delayed;
     }
 
+    /// Checks that a server in recovery receives WAL.
+    void watch(OsProcess postmaster, LocalPostgres seen) {
+        Upstream source = null;
+        boolean archive = false;
+        Lsn position = null;
+        if (seen instanceof LocalPostgres.Standby s && !s.isStreaming()) {
+            source = s.upstream();
+            archive = s.replicationState() != null;
+            position = s.position();
+        } else if (seen instanceof LocalPostgres.Starting s && s.standby()) {
+            source = s.upstream();
+            archive = !files.writtenRecoverySetting("restore_command").isEmpty();
+        }
+        ServerAddress address =
+                source == null ? null : RecoverySettings.address(source, settings.get());
+        if (source == null || address == null) {
+            reset();
+        } else {
+            notStreaming(postmaster, new Source(source, address, archive, position));
+        }
+    }
+
     /// Called when the server is in recovery and not streaming.
-    void notStreaming(PostgresInstance instance, OsProcess postmaster, Source source) {
+    private void notStreaming(OsProcess postmaster, Source source) {
         OsProcess startup = ServerProcesses.listedStartup(postmaster);
         if (startup == null) {
             return;
@@ -117,7 +165,7 @@ public final class MissingWalDetector {
                 error = Objects.requireNonNullElse(error, "restore_command is still running");
             }
         } else if (due != null && startup.isSleeping()) {
-            job.poll(RETRY_DELAY, () -> answered(due, examine(instance, due.source())));
+            job.poll(RETRY_DELAY, () -> answered(due, examine(due.source())));
         }
     }
 
@@ -170,20 +218,19 @@ public final class MissingWalDetector {
         changes.notifyListeners();
     }
 
-    public static Diagnosis examine(PostgresInstance instance, Source source) {
+    public Diagnosis examine(Source source) {
         String name = null;
         try {
-            ControlFile.Read control = instance.control.recent(ANSWER);
+            ControlFile.Read control = this.control.recent(ANSWER);
             WalSegment segment =
-                    control == null || LocalWal.hasMoreToReplay(instance)
+                    control == null || localWal.hasMoreToReplay()
                             ? null
-                            : LocalWal.needed(instance, control, source.position());
+                            : localWal.needed(control, source.position());
             if (segment == null) {
-                return new Diagnosis(null, LocalWal.holdsBack(instance), null);
+                return new Diagnosis(null, localWal.holdsBack(), null);
             }
             name = WalSegment.name(segment.timeline(), segment.start(), segment.size());
-            try (RemoteSession connection =
-                    instance.logins.open(instance.logins.replication(source.address()))) {
+            try (RemoteSession connection = logins.open(logins.replication(source.address()))) {
                 var _ =
                         connection.copyWal(
                                 segment.timeline(),
@@ -196,8 +243,7 @@ public final class MissingWalDetector {
             return new Diagnosis(
                     null,
                     false,
-                    ServerLog.lastReplicationError(
-                            ServerLog.file(instance.settings, instance.data)));
+                    ServerLog.lastReplicationError(ServerLog.file(settings.get(), data)));
         } catch (SQLException e) {
             return new Diagnosis(WalStream.isGone(e) ? name : null, false, Sql.problem(e));
         } catch (InterruptedException e) {

@@ -6,7 +6,8 @@ import io.tamada.ha.model.LocalPostgres.Standby;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.time.Deadline;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.util.concurrent.Semaphore;
@@ -21,27 +22,31 @@ public final class PositionProbe {
     /// The HA loop uses the same session, and must not queue behind many requests.
     private final Semaphore turn = new Semaphore(1, true);
 
+    private final DataDirectory data;
+    private final KeptSession sql;
+
+    public PositionProbe(DataDirectory data, KeptSession sql) {
+        this.data = data;
+        this.sql = sql;
+    }
+
     /// See [io.tamada.ha.port.PostgresControl#recheck].
-    public @Nullable LocalPostgres recheck(
-            PostgresInstance instance, LocalPostgres seen, Deadline by)
-            throws InterruptedException {
+    @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by) throws InterruptedException {
         LocalPostgres.Server server = seen.running();
         if (server == null || !turn.tryAcquire(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
             return null;
         }
         try {
-            return probe.ask(instance.sql, by.remaining())
-                                    instanceof SqlProbe.Result.Answered(var facts)
+            return probe.ask(sql, by.remaining()) instanceof SqlProbe.Result.Answered(var facts)
                             && facts.startedAt().equals(server.postmasterStart())
-                    ? advanced(instance, seen, facts)
+                    ? advanced(seen, facts)
                     : null;
         } finally {
             turn.release();
         }
     }
 
-    private static @Nullable LocalPostgres advanced(
-            PostgresInstance instance, LocalPostgres seen, SqlProbe.Facts facts) {
+    private @Nullable LocalPostgres advanced(LocalPostgres seen, SqlProbe.Facts facts) {
         Lsn position = facts.position();
         if (seen instanceof Primary p && position != null) {
             return new Primary(
@@ -52,13 +57,12 @@ public final class PositionProbe {
                     p.history(),
                     p.checkpointed());
         }
-        return seen instanceof Standby s && facts.standby() ? standby(instance, s, facts) : null;
+        return seen instanceof Standby s && facts.standby() ? standby(s, facts) : null;
     }
 
-    private static @Nullable Standby standby(
-            PostgresInstance instance, Standby seen, SqlProbe.Facts facts) {
+    private @Nullable Standby standby(Standby seen, SqlProbe.Facts facts) {
         boolean moved = !Lsn.max(facts.received(), facts.replayed()).equals(seen.position());
-        if (moved && mayHaveLeft(instance, seen.timeline())) {
+        if (moved && mayHaveLeft(seen.timeline())) {
             return null;
         }
         return new Standby(
@@ -78,8 +82,8 @@ public final class PositionProbe {
     }
 
     /// A standby fetches the history file of a timeline before its WAL.
-    private static boolean mayHaveLeft(PostgresInstance instance, @Nullable Timeline timeline) {
+    private boolean mayHaveLeft(@Nullable Timeline timeline) {
         return timeline == null
-                || new HistoryFiles(instance.data).newest(timeline.value()) > timeline.value();
+                || new HistoryFiles(data).newest(timeline.value()) > timeline.value();
     }
 }

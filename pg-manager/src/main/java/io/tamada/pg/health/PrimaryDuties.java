@@ -2,7 +2,8 @@ package io.tamada.pg.health;
 
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.KeptSession;
 import java.sql.SQLException;
 import java.util.Map;
 
@@ -11,27 +12,28 @@ import java.util.Map;
 final class PrimaryDuties {
     private PrimaryDuties() {}
 
-    static Map<String, Boolean> of(PostgresInstance instance) throws SQLException {
+    static Map<String, Boolean> of(ServerSettings settings, KeptSession sql) throws SQLException {
         // A promotion cannot change archive_mode.
         boolean archives =
-                !running(instance, "archive_mode").equals("off")
-                        && !(asPrimary(instance, "archive_command")
-                                        + asPrimary(instance, "archive_library"))
+                !running(sql, "archive_mode").equals("off")
+                        && !(asPrimary(settings, sql, "archive_command")
+                                        + asPrimary(settings, sql, "archive_library"))
                                 .isBlank();
         return Map.of(
                 MemberObservations.ARCHIVES,
                 archives,
                 MemberObservations.OFFERS_TLS,
-                Values.bool(asPrimary(instance, "ssl")).orElse(false));
+                Values.bool(asPrimary(settings, sql, "ssl")).orElse(false));
     }
 
-    private static String asPrimary(PostgresInstance instance, String name) throws SQLException {
-        String variant = instance.settings.parameterOfPrimary(name);
-        return variant != null ? variant : running(instance, name);
+    private static String asPrimary(ServerSettings settings, KeptSession sql, String name)
+            throws SQLException {
+        String variant = settings.parameterOfPrimary(name);
+        return variant != null ? variant : running(sql, name);
     }
 
-    private static String running(PostgresInstance instance, String name) throws SQLException {
+    private static String running(KeptSession sql, String name) throws SQLException {
         return String.valueOf(
-                instance.sql.one("SELECT coalesce(current_setting('" + name + "', true), '')"));
+                sql.one("SELECT coalesce(current_setting('" + name + "', true), '')"));
     }
 }

@@ -3,8 +3,9 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -37,15 +38,15 @@ final class ReplicationLogin {
     /// Called by one thread at a time.
     ///
     /// @param upstream null unless the server streams
-    List<String> refusals(PostgresInstance instance, @Nullable Upstream upstream) {
+    List<String> refusals(ServerSettings settings, Logins logins, @Nullable Upstream upstream) {
         ServerAddress address =
                 upstream instanceof Upstream.Member
-                        ? RecoverySettings.address(upstream, instance.settings)
+                        ? RecoverySettings.address(upstream, settings)
                         : null;
         if (address == null) {
             return List.of();
         }
-        Sql.Target target = instance.logins.replication(address);
+        Sql.Target target = logins.replication(address);
         Refusal last = refusal;
         Refusal same = last != null && last.target().equals(target) ? last : null;
         if (same != null && !same.retry().hasPassed()) {
@@ -53,7 +54,7 @@ final class ReplicationLogin {
         }
 
         refusal = null;
-        try (RemoteSession _ = instance.logins.open(target)) {
+        try (RemoteSession _ = logins.open(target)) {
             return List.of();
         } catch (SQLException e) {
             if (!LoginRehearsal.isRefusal(e)) {

@@ -9,9 +9,12 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,8 +49,8 @@ public final class ServerReadBack {
     /// Also the delay after a change, which keeps the session free during a promotion.
     private static final Duration SHORT_INTERVAL = Duration.ofSeconds(2);
 
-    /// What a check applies to. The instance is replaced whenever a configuration is applied.
-    private record Subject(PostgresInstance instance, Instant started, boolean primary) {}
+    /// What a check applies to. The settings are replaced whenever a configuration is applied.
+    private record Subject(ServerSettings settings, Instant started, boolean primary) {}
 
     private interface Check {
         void run() throws SQLException, IOException, GeneralSecurityException;
@@ -55,11 +58,15 @@ public final class ServerReadBack {
 
     private final TimeSource time;
     private final Job job;
+    private final Supplier<ServerSettings> settings;
+    private final ConfigFiles files;
+    private final Logins logins;
+    private final KeptSession sql;
     private final Map<ServerCondition, Reconciler> conditions =
             new EnumMap<>(ServerCondition.class);
     private final Supplier<List<Path>> editedFiles;
     private final Reconciler edits;
-    private final Reconciler logins;
+    private final Reconciler refusals;
     private final Reconciler failures;
     private final ReplicationLogin login;
     private final CertificateExpiry certificates = new CertificateExpiry();
@@ -77,7 +84,17 @@ public final class ServerReadBack {
     /// Empty on a primary, and on a standby that replays at once.
     private volatile String applyDelay = "";
 
-    public ServerReadBack(Background background, Supplier<List<Path>> editedFiles) {
+    public ServerReadBack(
+            Background background,
+            Supplier<ServerSettings> settings,
+            ConfigFiles files,
+            Logins logins,
+            KeptSession sql,
+            Supplier<List<Path>> editedFiles) {
+        this.settings = settings;
+        this.files = files;
+        this.logins = logins;
+        this.sql = sql;
         time = background.time();
         job = background.job("server-read-back");
         this.editedFiles = editedFiles;
@@ -88,7 +105,7 @@ public final class ServerReadBack {
                         EDITED,
                         GRACE,
                         "put the change into the cluster's configuration, then run tamadactl reload to write the file again");
-        logins =
+        refusals =
                 new Reconciler(
                         time,
                         AlarmCode.REPLICATION_LOGIN_REFUSED,
@@ -109,7 +126,7 @@ public final class ServerReadBack {
     }
 
     /// Starts a check if one is due. Returns immediately.
-    public synchronized void update(PostgresInstance instance, LocalPostgres seen) {
+    public synchronized void update(LocalPostgres seen) {
         stalled = stalls.update(seen, time.nanos());
         LocalPostgres.Server server = seen.running();
         if (server == null) {
@@ -124,7 +141,9 @@ public final class ServerReadBack {
         }
         Subject now =
                 new Subject(
-                        instance, server.postmasterStart(), seen instanceof LocalPostgres.Primary);
+                        settings.get(),
+                        server.postmasterStart(),
+                        seen instanceof LocalPostgres.Primary);
         if (!now.equals(subject)) {
             subject = now;
             job.dueIn(SHORT_INTERVAL);
@@ -143,11 +162,9 @@ public final class ServerReadBack {
     }
 
     private void check(Subject checked, int version, @Nullable Upstream upstream) {
-        PostgresInstance instance = checked.instance();
         Map<String, Check> checks = new LinkedHashMap<>();
         checks.put(
-                "synchronous_commit",
-                () -> asynchronous = instance.sql.call(CommitDurability::exceptions));
+                "synchronous_commit", () -> asynchronous = sql.call(CommitDurability::exceptions));
         conditions.forEach((condition, found) ->
                 checks.put(
                         condition.code.id(),
@@ -155,20 +172,18 @@ public final class ServerReadBack {
                                 record(
                                         checked,
                                         found,
-                                        instance.sql.call(server ->
+                                        sql.call(server ->
                                                 condition.differences(
-                                                        server, version, instance.files.conf())))));
+                                                        server, version, files.conf())))));
         checks.put(
                 AlarmCode.CERTIFICATE_EXPIRED.id(),
-                () -> expiring = certificates.check(instance, time.wall()));
-        checks.put(
-                APPLY_DELAY,
-                () -> applyDelay = checked.primary() ? "" : applyDelay(instance, version));
-        checks.put(MemberObservations.ACCESS_VERSION, () -> readAccessVersion(instance));
-        checks.put("primary_duties", () -> duties = PrimaryDuties.of(instance));
+                () -> expiring = certificates.check(checked.settings(), sql, logins, time.wall()));
+        checks.put(APPLY_DELAY, () -> applyDelay = checked.primary() ? "" : applyDelay(version));
+        checks.put(MemberObservations.ACCESS_VERSION, () -> readAccessVersion());
+        checks.put("primary_duties", () -> duties = PrimaryDuties.of(checked.settings(), sql));
         Map<String, String> errors = new LinkedHashMap<>();
         try {
-            trusted = TrustedLogins.check(instance);
+            trusted = TrustedLogins.check(checked.settings(), files);
             record(
                     checked,
                     edits,
@@ -186,7 +201,7 @@ public final class ServerReadBack {
                     errors.put(name, Errors.text(e));
                 }
             });
-            record(checked, logins, login.refusals(instance, upstream));
+            record(checked, refusals, login.refusals(checked.settings(), logins, upstream));
         } finally {
             ended(checked, checks.keySet(), errors);
         }
@@ -194,7 +209,7 @@ public final class ServerReadBack {
 
     /// The version changes when a role has been altered, and when an edited file of access rules is
     /// loaded. Before PostgreSQL 11, a file outside the data directory cannot be examined.
-    private void readAccessVersion(PostgresInstance instance) throws SQLException {
+    private void readAccessVersion() throws SQLException {
         String query =
                 """
                 SELECT concat((SELECT sum(xmin::text::bigint) FROM pg_authid WHERE rolname IN (%s, %s)), '-',
@@ -204,9 +219,9 @@ public final class ServerReadBack {
                        pg_stat_file(CASE WHEN current_setting('server_version_num')::int >= 110000 THEN current_setting(file) END, true)\
                 """
                         .formatted(
-                                Sql.literal(instance.settings.replication.usernameOrSystemUser()),
-                                Sql.literal(instance.logins.rewindRole().usernameOrSystemUser()));
-        String version = String.valueOf(instance.sql.one(query));
+                                Sql.literal(settings.get().replication.usernameOrSystemUser()),
+                                Sql.literal(logins.rewindRole().usernameOrSystemUser()));
+        String version = String.valueOf(sql.one(query));
         if (!version.equals(accessVersion)) {
             accessVersion = version;
             login.retrySoon();
@@ -214,11 +229,11 @@ public final class ServerReadBack {
     }
 
     /// Before PostgreSQL 12, recovery settings cannot be queried.
-    private static String applyDelay(PostgresInstance instance, int version) throws SQLException {
+    private String applyDelay(int version) throws SQLException {
         String delay =
                 version >= 120_000
-                        ? String.valueOf(instance.sql.one("SHOW " + APPLY_DELAY))
-                        : instance.files.recoverySetting(APPLY_DELAY);
+                        ? String.valueOf(sql.one("SHOW " + APPLY_DELAY))
+                        : files.recoverySetting(APPLY_DELAY);
         return Values.scaled(delay, Values.MICROS, 1000).orElse(0) > 0 ? delay : "";
     }
 
@@ -291,6 +306,6 @@ public final class ServerReadBack {
     }
 
     private Stream<Reconciler> all() {
-        return Stream.concat(conditions.values().stream(), Stream.of(edits, logins, failures));
+        return Stream.concat(conditions.values().stream(), Stream.of(edits, refusals, failures));
     }
 }

@@ -3,11 +3,11 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.data.DataCreation;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.server.ServerRuntimeState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -43,8 +43,8 @@ public final class StorageProbe implements AutoCloseable {
 
     private final TimeSource time;
 
-    private final ServerRuntimeState memory;
-    private final Supplier<DataDirectory> data;
+    private final DataCreation creation;
+    private final DataDirectory data;
     private final Supplier<@Nullable String> detachment;
     private final Runnable changed;
     private final Job.Work upkeep;
@@ -65,14 +65,14 @@ public final class StorageProbe implements AutoCloseable {
     /// @param upkeep called periodically, for other disk work that may hang
     public StorageProbe(
             Background background,
-            ServerRuntimeState memory,
-            Supplier<DataDirectory> data,
+            DataCreation creation,
+            DataDirectory data,
             Supplier<@Nullable String> detachment,
             Runnable changed,
             Job.Work upkeep) {
         time = background.time();
         job = background.job("storage-probe");
-        this.memory = memory;
+        this.creation = creation;
         this.data = data;
         this.detachment = detachment;
         this.changed = changed;
@@ -90,7 +90,7 @@ public final class StorageProbe implements AutoCloseable {
             Duration elapsed = Duration.ofNanos(now - busy);
             return new StorageFault(
                     "a write to the disk of "
-                            + data.get().root()
+                            + data.root()
                             + " has been blocked for "
                             + elapsed.toSeconds()
                             + " s: check the kernel log and the storage",
@@ -111,7 +111,7 @@ public final class StorageProbe implements AutoCloseable {
         String problem;
         busySince = begun;
         try {
-            detached = !memory.creation.isFilling() && detachment.get() != null;
+            detached = !creation.isFilling() && detachment.get() != null;
             problem = detached ? null : problem();
         } finally {
             busySince = null;
@@ -134,8 +134,8 @@ public final class StorageProbe implements AutoCloseable {
 
     /// Probes the disks. Returns null if they are healthy or there is no data.
     private @Nullable String problem() {
-        DataDirectory directory = data.get();
-        if (memory.creation.isFilling() || !directory.hasData()) {
+        DataDirectory directory = data;
+        if (creation.isFilling() || !directory.hasData()) {
             return null;
         }
         Path wal = directory.walDirectory();
@@ -190,7 +190,7 @@ public final class StorageProbe implements AutoCloseable {
     /// repopulated while the name exists.
     private void write(Path place) throws IOException {
         Path file = SideFile.STORAGE_PROBE.of(place);
-        FileChannel channel = memory.creation.unlessFilling(() -> openUnnamed(file));
+        FileChannel channel = creation.unlessFilling(() -> openUnnamed(file));
         if (channel == null) {
             return;
         }

@@ -2,10 +2,11 @@ package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
+import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.hba.InitialRules;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.ServerConfig;
+import io.tamada.pg.settings.ServerSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,14 +19,13 @@ final class TrustedLogins {
 
     private TrustedLogins() {}
 
-    static List<Problem> check(PostgresInstance instance) {
-        ServerConfig config = instance.files.readConfig();
-        BootstrapSettings bootstrap = instance.settings.bootstrap;
+    static List<Problem> check(ServerSettings settings, ConfigFiles files) {
+        ServerConfig config = files.readConfig();
+        BootstrapSettings bootstrap = settings.bootstrap;
         List<String> written = new ArrayList<>(bootstrap.hba());
         written.addAll(Objects.requireNonNullElse(config.hba(), List.of()));
         boolean found =
-                InitialRules.trustingEverybody(instance.files.effectiveHba(config), written)
-                        .stream()
+                InitialRules.trustingEverybody(files.effectiveHba(config), written).stream()
                         .anyMatch(rule ->
                                 !"trust"
                                         .equals(

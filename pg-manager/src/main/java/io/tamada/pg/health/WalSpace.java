@@ -3,9 +3,10 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.WalShortage;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.SqlProbe;
 import java.io.IOException;
 import java.sql.Connection;
@@ -16,7 +17,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out whether the disk for WAL is about to be full, while a physical slot retains old WAL.
-public final class WalSpace {
+final class WalSpace {
     private static final long RETAINED_MIN = 64L << 20;
     private static final Duration ANSWER = Duration.ofMillis(500);
 
@@ -27,8 +28,8 @@ public final class WalSpace {
     private WalSpace() {}
 
     /// @return null if there is room, no such slot, or no answer
-    public static @Nullable WalShortage shortage(
-            PostgresInstance instance, LocalPostgres seen, @Nullable Lsn redo) {
+    static @Nullable WalShortage shortage(
+            DataDirectory data, KeptSession sql, LocalPostgres seen, @Nullable Lsn redo) {
         LocalPostgres.Server server = seen.running();
         if (server == null
                 || redo == null
@@ -43,14 +44,13 @@ public final class WalSpace {
                 seen instanceof LocalPostgres.Primary primary
                         ? primary.position()
                         : ((LocalPostgres.Standby) seen).position();
-        long free = instance.data.walDirectory().toFile().getUsableSpace();
+        long free = data.walDirectory().toFile().getUsableSpace();
         // Zero also stands for unknown.
         if (free == 0) {
             return null;
         }
         try {
-            Limits limits =
-                    instance.sql.call(ANSWER, connection -> limits(connection, server.version()));
+            Limits limits = sql.call(ANSWER, connection -> limits(connection, server.version()));
             if (free >= RESERVE_FACTOR * limits.maxWalBytes()) {
                 return null;
             }
@@ -58,7 +58,7 @@ public final class WalSpace {
             if (limits.oldestSlot() != null) {
                 needed = Math.min(needed, limits.oldestSlot().value());
             }
-            for (String name : new WalQueue(instance.data.walDirectory()).waiting()) {
+            for (String name : new WalQueue(data.walDirectory()).waiting()) {
                 WalSegment unarchived = WalSegment.parse(name, limits.segmentBytes());
                 needed = unarchived == null ? needed : Math.min(needed, unarchived.start().value());
             }

@@ -421,6 +421,11 @@ public final class Postmaster {
         return killOrphans();
     }
 
+    /// Fences a server whose promotion is no longer wanted, without waiting for its exit.
+    public void quit() {
+        boolean _ = signal(Signal.QUIT);
+    }
+
     /// Requests an immediate shutdown, and kills the server after `timeout`. A server that is held
     /// is stopped before any access to the disk, which may hang.
     ///

@@ -1,12 +1,19 @@
 package io.tamada.pg.task;
 
 import io.tamada.ha.model.Upstream;
+import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.DataState;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
 import io.tamada.pg.format.SourceHistory;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -14,11 +21,12 @@ import io.tamada.pg.timeline.LeaderHistory;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Protects a point-in-time recovery that was prepared outside the agent. A standby has no recovery
 /// target, and replay past a target cannot be undone.
-final class PreparedRecovery {
+public final class PreparedRecovery {
 
     private static final List<String> TARGETS =
             List.of(
@@ -28,30 +36,52 @@ final class PreparedRecovery {
                     "recovery_target_time",
                     "recovery_target_xid");
 
-    private PreparedRecovery() {}
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final ControlFile control;
+    private final ConfigFiles files;
+    private final Programs programs;
+    private final DataStore store;
+    private final Logins logins;
+    private final SourceCheck sources;
+    private final ServerRole role;
+
+    public PreparedRecovery(
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            ControlFile control,
+            ConfigFiles files,
+            Programs programs,
+            DataStore store,
+            Logins logins,
+            SourceCheck sources,
+            ServerRole role) {
+        this.settings = settings;
+        this.data = data;
+        this.control = control;
+        this.files = files;
+        this.programs = programs;
+        this.store = store;
+        this.logins = logins;
+        this.sources = sources;
+        this.role = role;
+    }
 
     /// Playbooks restore every member to the target, and promote one. The others then have nothing
     /// left to protect, and get the history of the new timeline in place of their target.
     ///
-    /// @param compared the leader with which the data was last compared. A standby starts without
-    ///   an upstream while that comparison is open.
     /// @return null if the data may start as a standby, otherwise the problem and its remedy
-    static @Nullable String release(PostgresInstance instance, Upstream upstream, Upstream compared)
-            throws IOException, InterruptedException {
-        String target = target(instance);
+    @Nullable String release(Upstream upstream) throws IOException, InterruptedException {
+        String target = target();
         if (target == null) {
             return null;
         }
         String unknown = "";
-        Upstream source = upstream.isNone() ? compared : upstream;
+        // A standby starts without an upstream while the comparison with a leader is open.
+        Upstream source = upstream.isNone() ? role.lastCompared() : upstream;
         try {
-            if (isOnLaterTimeline(instance, source, upstream.isNone())) {
-                LeaderHistory.fetch(
-                        instance.settings,
-                        instance.data,
-                        instance.control,
-                        instance.logins,
-                        source);
+            if (isOnLaterTimeline(source, upstream.isNone())) {
+                LeaderHistory.fetch(settings.get(), data, control, logins, source);
                 return null;
             }
         } catch (SQLException e) {
@@ -65,21 +95,20 @@ final class PreparedRecovery {
     }
 
     /// Returns the setting that names the target; null if no such recovery is prepared.
-    private static @Nullable String target(PostgresInstance instance)
-            throws IOException, InterruptedException {
-        boolean modern = instance.data.version().atLeast(120_000);
+    private @Nullable String target() throws IOException, InterruptedException {
+        boolean modern = data.version().atLeast(120_000);
         boolean prepared =
                 modern
-                        ? instance.data.hasRecoverySignal() && !instance.data.hasStandbySignal()
-                        : instance.data.hasStandbySignal()
-                                && instance.files.recoverySetting("standby_mode").isEmpty();
-        if (!prepared || instance.store.state() instanceof DataState.Recovering) {
+                        ? data.hasRecoverySignal() && !data.hasStandbySignal()
+                        : data.hasStandbySignal()
+                                && files.recoverySetting("standby_mode").isEmpty();
+        if (!prepared || store.state() instanceof DataState.Recovering) {
             return null;
         }
         for (String target : TARGETS) {
             if (!(modern
-                            ? instance.programs.configured(instance.files.conf(), target)
-                            : instance.files.recoverySetting(target))
+                            ? programs.configured(files.conf(), target)
+                            : files.recoverySetting(target))
                     .isEmpty()) {
                 return target;
             }
@@ -88,19 +117,18 @@ final class PreparedRecovery {
     }
 
     /// @param asPrimary whether the source must show that it still leads
-    private static boolean isOnLaterTimeline(
-            PostgresInstance instance, Upstream source, boolean asPrimary)
+    private boolean isOnLaterTimeline(Upstream source, boolean asPrimary)
             throws IOException, SQLException, InterruptedException {
-        ServerAddress address = RecoverySettings.address(source, instance.settings);
-        ControlFile.Read own = instance.control.readAll(Binaries.QUICK);
+        ServerAddress address = RecoverySettings.address(source, settings.get());
+        ControlFile.Read own = control.readAll(Binaries.QUICK);
         if (address == null || own == null) {
             return false;
         }
-        try (RemoteSession session = instance.logins.open(instance.logins.replication(address))) {
+        try (RemoteSession session = logins.open(logins.replication(address))) {
             SourceHistory.Identity theirs = SourceHistory.Identity.of(session);
             return theirs.systemId().equals(own.control().systemId().value())
                     && theirs.timeline().value() > own.control().latestTimeline().value()
-                    && (!asPrimary || instance.sources.refusal(address, session) == null);
+                    && (!asPrimary || sources.refusal(address, session) == null);
         }
     }
 }

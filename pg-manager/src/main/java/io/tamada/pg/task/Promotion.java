@@ -11,17 +11,19 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.archive.PromotionArchive;
 import io.tamada.pg.config.Configuration;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hooks.TaskScripts;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
-import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.ServerRole;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.timeline.ResentSegment;
 import io.tamada.pg.timeline.TargetTimeline;
@@ -42,7 +44,11 @@ public final class Promotion {
 
     private final TimeSource time;
     private final Job configuring;
-    private final ServerRuntimeState memory;
+    private final DataDirectory data;
+    private final Postmaster postmaster;
+    private final KeptSession sql;
+    private final ClosedStandby closed;
+    private final ServerRole role;
     private final Configuration configuration;
     private final Changes changes;
     private final TargetTimeline target;
@@ -58,30 +64,34 @@ public final class Promotion {
 
     public Promotion(
             Background background,
-            ServerRuntimeState memory,
+            DataDirectory data,
+            Postmaster postmaster,
+            KeptSession sql,
+            ClosedStandby closed,
+            ServerRole role,
             Configuration configuration,
             Changes changes,
             TargetTimeline target,
             Archive archive,
             TaskScripts scripts,
             ReplayBlockers blockers) {
-        this.scripts = scripts;
-        this.blockers = blockers;
-        this.target = target;
-        this.archive = archive;
-        time = background.time();
-        configuring = background.job("configure-primary");
-        this.memory = memory;
+        this.data = data;
+        this.postmaster = postmaster;
+        this.sql = sql;
+        this.closed = closed;
+        this.role = role;
         this.configuration = configuration;
         this.changes = changes;
+        this.target = target;
+        this.archive = archive;
+        this.scripts = scripts;
+        this.blockers = blockers;
+        time = background.time();
+        configuring = background.job("configure-primary");
     }
 
     /// The timeout of the task limits how long recovery may make no progress.
-    public TaskResult promote(
-            PostgresInstance instance,
-            PostgresTask.Promote task,
-            TaskProgress progress,
-            Restart restart)
+    public TaskResult promote(PostgresTask.Promote task, TaskProgress progress, Restart restart)
             throws InterruptedException {
 
         String failure = scripts.prePromote(progress);
@@ -89,28 +99,28 @@ public final class Promotion {
             return new TaskResult.Failed(failure + ": not promoted", false);
         }
 
-        try (PromotionArchive.Wait wait = archive.beginPromotion(instance.closed)) {
-            if (!inRecovery(instance)) {
-                return promoted(instance);
+        try (PromotionArchive.Wait wait = archive.beginPromotion(closed)) {
+            if (!inRecovery()) {
+                return promoted();
             }
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            ResentSegment.complete(instance.data);
+            ResentSegment.complete(data);
             wait.skip(task.skipped());
             if (!joinOrLeaveOut(task.skipped(), wait, restart)) {
                 return new TaskResult.Failed(
                         "could not restart the standby on its own timeline: not promoted", true);
             }
             wait.open();
-            TaskResult.Failed refused = order(instance, task.lease());
+            TaskResult.Failed refused = order(task.lease());
             if (refused != null) {
                 return refused;
             }
-            if (!instance.data.version().atLeast(130_000)) {
-                resumeReplay(instance);
+            if (!data.version().atLeast(130_000)) {
+                resumeReplay();
             }
-            return awaitWritable(instance, wait, task.timeout());
+            return awaitWritable(wait, task.timeout());
         } catch (IOException e) {
             return new TaskResult.Failed("could not write the files for the promotion: " + e, true);
         } catch (SQLException e) {
@@ -144,10 +154,10 @@ public final class Promotion {
     }
 
     /// Before PostgreSQL 13, a server with paused replay ignores the promote request.
-    private static void resumeReplay(PostgresInstance instance) {
-        String resume = instance.data.version().atLeast(100_000) ? "pg_wal" : "pg_xlog";
+    private void resumeReplay() {
+        String resume = data.version().atLeast(100_000) ? "pg_wal" : "pg_xlog";
         try {
-            instance.sql.execute("SELECT " + resume + "_replay_resume()");
+            sql.execute("SELECT " + resume + "_replay_resume()");
         } catch (SQLException e) {
             // Recovery has already ended.
         }
@@ -158,16 +168,15 @@ public final class Promotion {
     /// The server may find the file without the signal, so the lease is checked before the file is
     /// created. It is checked again afterwards, because a write to a hung disk may outlast the
     /// lease.
-    private TaskResult.@Nullable Failed order(PostgresInstance instance, HeldLease lease)
-            throws IOException {
-        Path file = instance.data.file("promote");
+    private TaskResult.@Nullable Failed order(HeldLease lease) throws IOException {
+        Path file = data.file("promote");
         if (!lease.isHeldNow()) {
             return new TaskResult.Failed(LEASE_LOST, false);
         }
-        memory.role.mayAcceptWrites();
+        role.mayAcceptWrites();
         Files.write(file, new byte[0]);
         boolean held = lease.isHeldNow();
-        if (held && instance.postmaster.signal(Signal.USR1)) {
+        if (held && postmaster.signal(Signal.USR1)) {
             return null;
         }
         Files.deleteIfExists(file);
@@ -178,19 +187,18 @@ public final class Promotion {
 
     /// A promote request cannot be withdrawn. If the task is cancelled, the server is stopped
     /// before it accepts writes.
-    private TaskResult awaitWritable(
-            PostgresInstance instance, PromotionArchive.Wait wait, Duration timeout)
+    private TaskResult awaitWritable(PromotionArchive.Wait wait, Duration timeout)
             throws IOException, SQLException, InterruptedException {
         boolean wanted = false;
         try {
             configuration.changeRole(MemberRole.PROMOTED);
             ProgressMeter meter =
-                    ProgressMeter.ofWork(time, () -> ServerProcesses.startup(instance.postmaster));
+                    ProgressMeter.ofWork(time, () -> ServerProcesses.startup(postmaster));
             Deadline conflicts = Deadline.after(time, BlockerPlan.AT_PROMOTION);
-            while (inRecovery(instance)) {
+            while (inRecovery()) {
                 wait.enforce();
-                if (conflicts.hasPassed() && instance.data.version().atLeast(100_000)) {
-                    endConflicts(instance);
+                if (conflicts.hasPassed() && data.version().atLeast(100_000)) {
+                    endConflicts();
                     conflicts = Deadline.after(time, BlockerPlan.INTERVAL);
                 }
                 if (meter.hasStalledFor(timeout)) {
@@ -201,19 +209,19 @@ public final class Promotion {
                 Wait.pause(POLL);
             }
             wanted = true;
-            return promoted(instance);
+            return promoted();
         } catch (IOException | SQLException e) {
             wanted = !Thread.currentThread().isInterrupted();
             throw e;
         } finally {
             if (!wanted) {
-                instance.postmaster.signal(Signal.QUIT);
+                postmaster.quit();
             }
         }
     }
 
-    private TaskResult promoted(PostgresInstance instance) {
-        memory.role.becomesPrimary();
+    private TaskResult promoted() {
+        role.becomesPrimary();
         configuration.changeRole(MemberRole.PRIMARY);
         changes.notifyListeners();
         // Apply role-specific configuration in the background, so that clients need not wait.
@@ -224,22 +232,22 @@ public final class Promotion {
         return TaskResult.success();
     }
 
-    private static boolean inRecovery(PostgresInstance instance) throws SQLException {
+    private boolean inRecovery() throws SQLException {
         try {
-            return !"f".equals(instance.sql.one("SELECT pg_is_in_recovery()"));
+            return !"f".equals(sql.one("SELECT pg_is_in_recovery()"));
         } catch (SQLException e) {
-            if (refusesQueries(instance, e)) {
+            if (refusesQueries(e)) {
                 return true;
             }
             throw e;
         }
     }
 
-    private void endConflicts(PostgresInstance instance) throws SQLException, InterruptedException {
+    private void endConflicts() throws SQLException, InterruptedException {
         try {
             boolean _ = blockers.end();
         } catch (SQLException e) {
-            if (!refusesQueries(instance, e)) {
+            if (!refusesQueries(e)) {
                 throw e;
             }
         }
@@ -247,8 +255,8 @@ public final class Promotion {
 
     /// A [io.tamada.pg.server.ClosedStandby] accepts its first connection as a primary. A server
     /// that shuts down gives the same error.
-    private static boolean refusesQueries(PostgresInstance instance, SQLException e) {
-        Postmaster.Running running = Sql.isStarting(e) ? instance.postmaster.find() : null;
+    private boolean refusesQueries(SQLException e) {
+        Postmaster.Running running = Sql.isStarting(e) ? postmaster.find() : null;
         return running != null && !running.file().status().equals("stopping");
     }
 }

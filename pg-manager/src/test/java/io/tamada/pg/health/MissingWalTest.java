@@ -14,6 +14,8 @@ import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.server.Changes;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -152,17 +154,26 @@ class MissingWalTest {
                 "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay'";
         TestServer.awaitTrue("the delay", () -> standby.sql(delayed).equals("1"));
         PostgresInstance site = standby.site();
+        MissingWalDetector detector =
+                new MissingWalDetector(
+                        new Background(TestServer.TIME),
+                        () -> site.settings,
+                        site.data,
+                        site.files,
+                        site.control,
+                        site.logins,
+                        new LocalWal(site.data, site.files, site.postmaster, site.sql),
+                        new Changes());
         MissingWalDetector.Source source =
                 new MissingWalDetector.Source(
                         primary.upstream(), primary.serverSettings().listen, false, end);
 
-        assertThat(MissingWalDetector.examine(site, source).gone()).isNull();
+        assertThat(detector.examine(source).gone()).isNull();
 
         standby.sql("ALTER SYSTEM SET recovery_min_apply_delay = 0");
         standby.sql("SELECT pg_reload_conf()");
-        TestServer.awaitTrue(
-                "the diagnosis", () -> MissingWalDetector.examine(site, source).gone() != null);
-        assertThat(MissingWalDetector.examine(site, source).gone())
+        TestServer.awaitTrue("the diagnosis", () -> detector.examine(source).gone() != null);
+        assertThat(detector.examine(source).gone())
                 .isEqualTo(primary.sql("SELECT pg_walfile_name('" + end + "')"));
     }
 }

@@ -22,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +35,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerReadBackTest extends ServerFixture {
 
     private final ManualTime time = new ManualTime();
-    private final ServerReadBack readBack = new ServerReadBack(new Background(time), List::of);
+    private final Map<PostgresInstance, ServerReadBack> readBacks = new HashMap<>();
+
+    private ServerReadBack readBack(PostgresInstance instance) {
+        return readBacks.computeIfAbsent(
+                instance,
+                of ->
+                        new ServerReadBack(
+                                new Background(time),
+                                () -> of.settings,
+                                of.files,
+                                of.logins,
+                                of.sql,
+                                List::of));
+    }
 
     /// Returns the messages once exactly these codes are reported.
     private String await(TestServer server, PostgresInstance instance, String... codes) {
@@ -42,13 +56,13 @@ class ServerReadBackTest extends ServerFixture {
                 List.of(codes).toString(),
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
-                    readBack.update(instance, seen);
-                    return readBack.problems().stream()
+                    readBack(instance).update(seen);
+                    return readBack(instance).problems().stream()
                             .map(problem -> problem.code().id())
                             .toList()
                             .equals(List.of(codes));
                 });
-        return readBack.problems().stream().map(Problem::message).toList().toString();
+        return readBack(instance).problems().stream().map(Problem::message).toList().toString();
     }
 
     private static String append(Path file, String lines) throws IOException {
@@ -171,9 +185,12 @@ class ServerReadBackTest extends ServerFixture {
                 "asynchronous commit for " + List.of(scopes),
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
-                    readBack.update(instance, seen);
+                    readBack(instance).update(seen);
                     return List.of(scopes)
-                            .equals(readBack.observations(false).get("asynchronous_commit"));
+                            .equals(
+                                    readBack(instance)
+                                            .observations(false)
+                                            .get("asynchronous_commit"));
                 });
     }
 
@@ -282,8 +299,8 @@ class ServerReadBackTest extends ServerFixture {
                 "90 s",
                 seen -> {
                     time.advance(Duration.ofSeconds(2));
-                    readBack.update(instance, seen);
-                    return time.nanos() > end && !readBack.problems().isEmpty();
+                    readBack(instance).update(seen);
+                    return time.nanos() > end && !readBack(instance).problems().isEmpty();
                 });
 
         assertThat(Files.readAllLines(ServerLog.file(primary.site().settings, primary.site().data)))
@@ -308,7 +325,7 @@ class ServerReadBackTest extends ServerFixture {
         server.sql("ALTER FUNCTION pg_size_bytes RENAME TO hidden");
         PostgresInstance instance = server.site();
         assertThat(await(server, instance, "check_failed")).contains("slot_retains_wal");
-        assertThat(readBack.observations(false).toString())
+        assertThat(readBack(instance).observations(false).toString())
                 .contains("archiving_failed")
                 .doesNotContain("slot_retains_wal");
         instance.sql.close();

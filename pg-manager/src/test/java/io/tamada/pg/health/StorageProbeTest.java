@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.pg.ClassPaths;
 import io.tamada.pg.TestServer;
+import io.tamada.pg.data.DataCreation;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,8 +42,8 @@ class StorageProbeTest {
     private static StorageProbe probe(DataDirectory data, Runnable changed) {
         return new StorageProbe(
                 new Background(TestServer.TIME),
-                new ServerRuntimeState(),
-                () -> data,
+                new DataCreation(),
+                data,
                 () -> null,
                 changed,
                 () -> {});

@@ -1,0 +1,152 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.model.WalShortage;
+import io.tamada.ha.port.PostgresFacts;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.timeline.TargetTimeline;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Looks at the server, and keeps what the checks around each look have found.
+public final class Probes {
+
+    /// @param asked what the server itself has shown
+    /// @param seen its state for the policy, for which the files may say more
+    public record Look(LocalPostgres asked, LocalPostgres seen) {}
+
+    private final TimeSource time;
+    private final DataDirectory data;
+    private final KeptSession sql;
+    private final OrderedSettings ordered;
+    private final TargetTimeline target;
+    private final ServerStateProbe state;
+    private final ServerAnswers answers;
+    private final ClosedStandbyProbe closed;
+    private final MissingWalDetector walDetector;
+    private final HealthWatch health;
+    private final StandbyWatch standbys;
+    private final ServerReadBack readBack;
+    private final PositionProbe positions;
+    private final ReplayTime replay = new ReplayTime();
+
+    private volatile boolean isPrimary;
+    private volatile boolean refusesQueries;
+    private volatile @Nullable Lsn redo;
+    private volatile @Nullable WalShortage walShortage;
+
+    public Probes(
+            TimeSource time,
+            DataDirectory data,
+            KeptSession sql,
+            OrderedSettings ordered,
+            TargetTimeline target,
+            ServerStateProbe state,
+            ServerAnswers answers,
+            ClosedStandbyProbe closed,
+            MissingWalDetector walDetector,
+            HealthWatch health,
+            StandbyWatch standbys,
+            ServerReadBack readBack) {
+        this.time = time;
+        this.data = data;
+        this.sql = sql;
+        this.ordered = ordered;
+        this.target = target;
+        this.state = state;
+        this.answers = answers;
+        this.closed = closed;
+        this.walDetector = walDetector;
+        this.health = health;
+        this.standbys = standbys;
+        this.readBack = readBack;
+        positions = new PositionProbe(data, sql);
+    }
+
+    public Look look(Deadline by) throws InterruptedException {
+        LocalPostgres asked = state.look(by);
+        LocalPostgres.Standby byFiles =
+                asked instanceof LocalPostgres.Starting ? closed.look() : null;
+        refusesQueries = byFiles != null;
+        LocalPostgres seen = target.checked(byFiles == null ? asked : byFiles);
+        isPrimary = seen instanceof LocalPostgres.Primary;
+        if (answers.takeReload()) {
+            health.reloaded();
+            readBack.reloaded();
+        }
+        health.update(seen);
+        standbys.update(seen, ordered.cluster());
+        readBack.update(asked);
+        redo = asked.running() == null ? null : answers.redo();
+        walShortage = WalSpace.shortage(data, sql, asked, redo);
+        replay.update(
+                asked, answers.hasRecoveryConflict() || readBack.delaysReplay(), time.nanos());
+        return new Look(asked, seen);
+    }
+
+    /// See [io.tamada.ha.port.PostgresControl#recheck].
+    public @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
+            throws InterruptedException {
+        LocalPostgres asked = positions.recheck(seen, by);
+        LocalPostgres.Standby byFiles = asked == null && refusesQueries ? closed.look() : null;
+        return byFiles != null && Objects.equals(byFiles.timeline(), seen.timeline())
+                ? byFiles
+                : asked;
+    }
+
+    /// Returns the history of a running server's timeline; null if unknown.
+    public @Nullable TimelineHistory history(LocalPostgres seen) {
+        return answers.history(seen);
+    }
+
+    public void taskBegins(PostgresTask task) {
+        health.taskBegins(task);
+    }
+
+    public void taskEnds() {
+        health.taskEnds();
+    }
+
+    /// Returns a builder with the facts about the server.
+    public PostgresFacts.Builder facts() {
+        return PostgresFacts.builder()
+                .missingWal(walDetector.missing())
+                .health(health.health())
+                .commitsWait(standbys.commitsWait())
+                .asynchronousDefaults(answers.hasAsynchronousDefaults())
+                .recoveryConflict(answers.hasRecoveryConflict())
+                .redo(redo)
+                .walShortage(walShortage)
+                .refusesQueries(refusesQueries);
+    }
+
+    public List<Problem> problems() {
+        return Stream.of(
+                        readBack.problems(),
+                        answers.problems(),
+                        refusesQueries ? List.of(ClosedStandbyProbe.PROBLEM) : List.<Problem>of())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /// Returns what the periodic checks of the running server have seen.
+    public Map<String, Object> observations() {
+        Map<String, Object> all =
+                new TreeMap<>(
+                        readBack.observations(isPrimary && !answers.hasAsynchronousDefaults()));
+        all.putAll(replay.observations());
+        return all;
+    }
+}

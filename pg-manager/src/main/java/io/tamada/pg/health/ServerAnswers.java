@@ -1,0 +1,259 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.model.Upstream;
+import io.tamada.pg.config.file.AutoConf;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.config.file.RestoreGate;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.health.StandbyTimeline.KnownTimeline;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.replication.Replication;
+import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.Checkpointer;
+import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.ServerRole;
+import io.tamada.pg.settings.Parameters;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.SqlProbe;
+import io.tamada.pg.timeline.OwnWal;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Turns the answer of a running server into its state.
+public final class ServerAnswers {
+
+    private @Nullable TimelineHistory history;
+    private @Nullable KnownTimeline historyOf;
+    private String loadedAt = "";
+    private boolean reloaded;
+    private volatile boolean asynchronousDefaults;
+    private volatile boolean recoveryConflict;
+    private volatile boolean bypassesGate;
+    private volatile Lsn redo = Lsn.ZERO;
+
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final ConfigFiles files;
+    private final AutoConf autoConf;
+    private final Checkpointer checkpointer;
+    private final OwnWal ownWal;
+    private final StandbyTimeline timelines;
+    private final OrderedSettings ordered;
+    private final ServerRole role;
+    private final FileState fileState;
+    private final Changes changes;
+    private final Replication replication;
+
+    public ServerAnswers(
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            ConfigFiles files,
+            AutoConf autoConf,
+            Checkpointer checkpointer,
+            OwnWal ownWal,
+            StandbyTimeline timelines,
+            OrderedSettings ordered,
+            ServerRole role,
+            FileState fileState,
+            Changes changes,
+            Replication replication) {
+        this.settings = settings;
+        this.data = data;
+        this.files = files;
+        this.autoConf = autoConf;
+        this.checkpointer = checkpointer;
+        this.ownWal = ownWal;
+        this.timelines = timelines;
+        this.ordered = ordered;
+        this.role = role;
+        this.fileState = fileState;
+        this.changes = changes;
+        this.replication = replication;
+    }
+
+    LocalPostgres read(SqlProbe.Facts facts) throws InterruptedException {
+        if (facts.standby()) {
+            role.hasStandbyData();
+        } else {
+            role.mayAcceptWrites();
+        }
+        reloaded |= !loadedAt.isEmpty() && !loadedAt.equals(facts.loadedAt());
+        loadedAt = facts.loadedAt();
+        asynchronousDefaults = facts.asynchronousDefaults();
+        recoveryConflict = facts.recoveryConflict();
+        redo = facts.redo();
+        bypassesGate = facts.standby() && bypassesGate(restoreCommand(facts));
+        checkpointer.sessionHas(facts.synchronousStandbyNames());
+        return facts.standby() ? standby(facts) : primary(facts);
+    }
+
+    /// Whether the server has loaded its files since the last call, whoever told it to.
+    boolean takeReload() {
+        boolean was = reloaded;
+        reloaded = false;
+        return was;
+    }
+
+    /// Whether the last probe found a default under which commits may not wait for a standby.
+    boolean hasAsynchronousDefaults() {
+        return asynchronousDefaults;
+    }
+
+    /// Whether the last probe that was answered found replay waiting for a query.
+    boolean hasRecoveryConflict() {
+        return recoveryConflict;
+    }
+
+    /// Returns the redo point of the last checkpoint or restartpoint, as of the last probe that was
+    /// answered.
+    Lsn redo() {
+        return redo;
+    }
+
+    /// Returns the problem of a standby that runs without the [RestoreGate].
+    List<Problem> problems() {
+        return bypassesGate
+                ? List.of(
+                        AlarmCode.ARCHIVE_UNGUARDED.problem(
+                                "this standby runs restore_command directly, so a failover waits for the archive, and an unfinished segment from there can erase commits",
+                                "set it in postgresql.recovery_conf, to a command of less than 800 bytes, and restart this standby"))
+                : List.of();
+    }
+
+    private boolean bypassesGate(String command) {
+        boolean managed = RecoverySettings.readsArchive(settings.get(), ordered.cluster());
+        return new RestoreGate(data).isBypassedBy(command, managed);
+    }
+
+    private LocalPostgres primary(SqlProbe.Facts facts) {
+        Timeline timeline = Timeline.of(Math.max(1, facts.timeline()));
+        if (ordered.cluster().replication().isSynchronous()
+                && autoConf.setsAny(Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES))) {
+            fileState.requestRewrite();
+        }
+
+        return new LocalPostgres.Primary(
+                server(facts, timeline),
+                facts.position() == null ? Lsn.ZERO : facts.position(),
+                effectiveNames(facts.synchronousStandbyNames()),
+                facts.synchronousCommit(),
+                history(facts.startedAt(), timeline),
+                facts.controlTimeline() == timeline.value());
+    }
+
+    /// Returns the history of a running server's timeline; null if unknown.
+    @Nullable TimelineHistory history(LocalPostgres seen) {
+        LocalPostgres.Server server = seen.running();
+        return server == null || server.timeline() == null
+                ? null
+                : history(server.postmasterStart(), server.timeline());
+    }
+
+    private @Nullable TimelineHistory history(Instant serverStart, Timeline timeline) {
+        KnownTimeline present = new KnownTimeline(serverStart, timeline.value());
+        if (!present.equals(historyOf)) {
+            history = data.history(timeline);
+            historyOf = history == null ? null : present;
+        }
+        return history;
+    }
+
+    /// Returns the synchronous standby names; empty until commits are known to wait for them.
+    private String effectiveNames(String names) {
+        if (!checkpointer.mayIgnore(names)) {
+            return names;
+        }
+        try {
+            return checkpointer.hasCaughtUp() ? names : "";
+        } catch (SQLException e) {
+            // The next probe checks again.
+            return "";
+        }
+    }
+
+    private LocalPostgres standby(SqlProbe.Facts facts) throws InterruptedException {
+        SqlProbe.Receiver receiver = facts.receiver();
+        changes.watchReceiver(receiver == null ? null : OsProcess.of(receiver.pid()));
+        boolean streaming = receiver != null && receiver.status().equals("streaming");
+        Upstream upstream = role.upstream();
+        boolean expectsSource =
+                upstream == null || RecoverySettings.address(upstream, settings.get()) != null;
+        if (primaryConninfo(facts).isEmpty() && expectsSource) {
+            upstream = Upstream.none();
+        } else if (isOverridden(facts)) {
+            // The policy then orders the source again, which restores the settings.
+            upstream = null;
+        }
+        // Checked now, so that a promotion need not wait for it.
+        String _ = effectiveNames(facts.synchronousStandbyNames());
+        Timeline timeline = timelines.of(facts, restoresFromArchive(facts));
+        boolean hasReplayedOwn =
+                facts.received().isZero()
+                        && timeline != null
+                        && (restoresFromArchive(facts) || facts.version() < 100_000)
+                        && ownWal.isReplayed(timeline, facts.replayed());
+        return new LocalPostgres.Standby(
+                server(facts, timeline),
+                hasReplayedOwn ? facts.replayed() : facts.received(),
+                facts.replayed(),
+                facts.replayedAt(),
+                facts.replayPaused(),
+                streaming ? "streaming" : restoresFromArchive(facts) ? "in archive recovery" : null,
+                upstream,
+                receiver == null ? null : receiver.sourceEnd());
+    }
+
+    /// Whether a parameter that the agent manages on a standby was changed externally.
+    private boolean isOverridden(SqlProbe.Facts facts) {
+        String written = fileState.primaryConninfo();
+        return (facts.version() >= 130_000
+                        && written != null
+                        && !written.equals(facts.primaryConninfo()))
+                || (facts.version() >= 120_000
+                        && (autoConf.setsAny(RecoverySettings.NAMES)
+                                || (ordered.cluster().replication().isSynchronous()
+                                        && autoConf.setsAny(
+                                                Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES)))));
+    }
+
+    /// Before PostgreSQL 12, recovery settings cannot be queried.
+    private String primaryConninfo(SqlProbe.Facts facts) {
+        return facts.version() >= 120_000
+                ? facts.primaryConninfo()
+                : files.recoverySetting("primary_conninfo");
+    }
+
+    private boolean restoresFromArchive(SqlProbe.Facts facts) {
+        return !restoreCommand(facts).isEmpty();
+    }
+
+    private String restoreCommand(SqlProbe.Facts facts) {
+        return facts.version() >= 120_000
+                ? facts.restoreCommand()
+                : files.recoverySetting("restore_command");
+    }
+
+    private LocalPostgres.Server server(SqlProbe.Facts facts, @Nullable Timeline timeline) {
+        return new LocalPostgres.Server(
+                facts.systemId(),
+                facts.version(),
+                facts.startedAt(),
+                timeline,
+                facts.rewindable(),
+                fileState.pendingRestart(),
+                facts.senders(),
+                facts.standby() ? replication.marked(facts.slots()) : facts.slots());
+    }
+}

@@ -1,0 +1,78 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.time.Deadline;
+import io.tamada.pg.data.DataStore;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.server.HostFaults;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.ServerRun;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Determines the state of the data while no server runs on it.
+public final class StoppedProbe {
+
+    private final DataDirectory data;
+    private final ControlFile control;
+    private final Postmaster postmaster;
+    private final DataStore store;
+    private final ServerRun run;
+    private final HostFaults hostFaults;
+
+    public StoppedProbe(
+            DataDirectory data,
+            ControlFile control,
+            Postmaster postmaster,
+            DataStore store,
+            ServerRun run,
+            HostFaults hostFaults) {
+        this.data = data;
+        this.control = control;
+        this.postmaster = postmaster;
+        this.store = store;
+        this.run = run;
+        this.hostFaults = hostFaults;
+    }
+
+    LocalPostgres look(boolean crashed, Deadline within) throws InterruptedException {
+        String fault = postmaster.fault();
+        if (fault != null) {
+            return new LocalPostgres.NoData(fault);
+        }
+        LocalPostgres absent = store.absence();
+        if (absent != null) {
+            return absent;
+        }
+
+        return new LocalPostgres.Stopped(
+                controlOfStopped(within),
+                crashed,
+                data.hasRecoverySignal(),
+                data.hasBackupLabel(),
+                run.startFailure());
+    }
+
+    /// Returns null if the file is damaged, or if a host fault says why it is unknown.
+    private @Nullable ControlData controlOfStopped(Deadline within) throws InterruptedException {
+        try {
+            ControlData read = control.read(within.remaining());
+            hostFaults.record(HostFaults.Subject.CONTROL_FILE, null);
+            return read;
+        } catch (IOException e) {
+            hostFaults.record(
+                    HostFaults.Subject.CONTROL_FILE,
+                    "could not examine the control file: " + Errors.text(e));
+            return null;
+        }
+    }
+
+    /// Forgets the faults of the host that concern only a stopped server.
+    void left() {
+        hostFaults.record(HostFaults.Subject.CONTROL_FILE, null);
+        hostFaults.record(HostFaults.Subject.START, null);
+    }
+}
