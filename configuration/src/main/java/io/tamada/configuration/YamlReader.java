@@ -1,6 +1,7 @@
 package io.tamada.configuration;
 
 import io.tamada.configuration.PlacedDocument.Spot;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
 import java.nio.charset.StandardCharsets;
@@ -198,7 +199,12 @@ public final class YamlReader {
             return YamlScalars.value(YamlScalars.typeOf(written), written);
         }
         if (Tag.BINARY.getValue().equals(scalar.getTag())) {
-            return new String(Base64.getMimeDecoder().decode(written), StandardCharsets.UTF_8);
+            String decoded =
+                    new String(Base64.getMimeDecoder().decode(written), StandardCharsets.UTF_8);
+            if (Input.isGarbled(decoded)) {
+                throw new Unreadable("this binary value is not valid UTF-8");
+            }
+            return decoded;
         }
         checkTag(scalar.getTag(), SCALARS);
         return scalar.getTag() == null

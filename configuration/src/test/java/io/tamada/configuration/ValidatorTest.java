@@ -169,6 +169,14 @@ class ValidatorTest {
     }
 
     @Test
+    void aBinaryValueThatIsNotUtf8IsRefused() {
+        assertThat(findings(changed("scope: demo", "scope: !!binary bfxuY2hlbg==")))
+                .singleElement()
+                .asString()
+                .contains("not valid UTF-8");
+    }
+
+    @Test
     void whatTheUserNamesIsKnown() {
         String yaml =
                 changed(

@@ -77,6 +77,15 @@ class RefusedEditTest {
     }
 
     @Test
+    void aChangeThatIsTooLargeIsRefusedWithoutBeingShown() {
+        var result =
+                bench.run("edit-config --force --apply -", "own: [" + "a,".repeat(90_000) + "]");
+
+        assertThat(result.err()).contains("would exceed");
+        assertThat(result.out()).isEmpty();
+    }
+
+    @Test
     void aReplacementTurnsOffSynchronousModeOnlyIfItSaysSo() {
         bench.key("config", "{\"synchronous_mode\": true}");
         String replace = "edit-config --force --replace -";

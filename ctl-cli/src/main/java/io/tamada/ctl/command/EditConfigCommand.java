@@ -16,6 +16,7 @@ import io.tamada.ctl.output.ConfigText;
 import io.tamada.ctl.output.YamlText;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ctl.terminal.Pager;
+import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.limits.EmptyConfig;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
@@ -189,7 +190,8 @@ final class EditConfigCommand extends CtlCommand {
         }
         original = before;
         changed = !after.equals(before);
-        if (!quiet) {
+        // A change that is too large is refused later. Showing it would take minutes.
+        if (!quiet && ConfigLimit.objection(before, after) == null) {
             show(before, after);
         }
         return after;

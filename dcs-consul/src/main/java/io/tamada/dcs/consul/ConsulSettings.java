@@ -124,7 +124,7 @@ record ConsulSettings(
         private Service service() {
             boolean enabled = section.flagOf(SectionSettings.REGISTER_SERVICE);
             String interval = section.textOf(SectionSettings.SERVICE_CHECK_INTERVAL);
-            if (enabled && !interval.matches("([0-9]+(\\.[0-9]+)?(ms|s|m|h))+")) {
+            if (enabled && !interval.matches("([0-9]+(\\.[0-9]+)?(ms|s|m|h))++")) {
                 throw section.wrong(
                         "service_check_interval",
                         "'" + interval + "' is not a duration with a unit, such as 5s or 1m");

@@ -5,6 +5,7 @@ import io.tamada.dcs.JsonException;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.dcs.DcsKey;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -149,7 +150,7 @@ public final class ClusterDecoder {
     private static @Nullable ConfigDocument document(
             KeyValueStore.Entry entry, List<String> problems) {
         try {
-            return ConfigDocument.of(Json.parseObject(entry.value()));
+            return ConfigDocument.of(Json.parseObject(entry.value(), Input.KEY_VALUES_MAX));
         } catch (JsonException e) {
             problems.add(entry.key() + ": " + Errors.text(e));
             return null;

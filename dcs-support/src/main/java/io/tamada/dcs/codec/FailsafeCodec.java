@@ -2,6 +2,7 @@ package io.tamada.dcs.codec;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.internal.Errors;
@@ -36,7 +37,7 @@ final class FailsafeCodec {
         Map<MemberName, String> members = new TreeMap<>();
         Duration promise = null;
         try {
-            for (var entry : Json.parseObject(text).entrySet()) {
+            for (var entry : Json.parseObject(text, Input.KEY_VALUES_MAX).entrySet()) {
                 MemberName name = ClusterCodec.name(entry.getKey());
                 if (entry.getKey().equals(MAJORITY)) {
                     promise = promise(entry.getValue());

@@ -3,6 +3,7 @@ package io.tamada.dcs.codec;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.KeyPaths;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -120,7 +121,8 @@ final class MemberCodec {
             return fromUrl(name, text);
         }
         try {
-            return decode(name, new Fields(key, Json.parseObject(text), problems));
+            return decode(
+                    name, new Fields(key, Json.parseObject(text, Input.KEY_VALUES_MAX), problems));
         } catch (JsonException e) {
             problems.add(key + ": " + Errors.text(e));
             return MemberStatus.builder(name).state(UNKNOWN_STATE).role(UNKNOWN_ROLE).build();

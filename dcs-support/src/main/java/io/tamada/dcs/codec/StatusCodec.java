@@ -2,6 +2,7 @@ package io.tamada.dcs.codec;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
@@ -28,7 +29,7 @@ final class StatusCodec {
             return ClusterStatus.UNKNOWN.withOptime(Lsn.of(bare));
         }
         try {
-            return decode(new Fields(key, Json.parseObject(text), problems));
+            return decode(new Fields(key, Json.parseObject(text, Input.KEY_VALUES_MAX), problems));
         } catch (JsonException e) {
             problems.add(key + ": " + Errors.text(e));
             return ClusterStatus.UNKNOWN;

@@ -2,6 +2,7 @@ package io.tamada.dcs.codec;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.internal.Errors;
@@ -23,7 +24,8 @@ final class SyncCodec {
             return SyncState.EMPTY;
         }
         try {
-            return decode(new Fields("sync", Json.parseObject(text), problems));
+            return decode(
+                    new Fields("sync", Json.parseObject(text, Input.KEY_VALUES_MAX), problems));
         } catch (JsonException e) {
             problems.add("sync: " + Errors.text(e));
             return SyncState.EMPTY;

@@ -22,6 +22,9 @@ public final class Input {
     /// parsed, so the size alone does not protect the heap.
     public static final int VALUES_MAX = 100_000;
 
+    /// The values of a JSON object in a DCS key, of which an agent keeps several copies.
+    public static final int KEY_VALUES_MAX = 30_000;
+
     /// The lines of one of PostgreSQL's files, for the same reason.
     public static final int LINES_MAX = 100_000;
 

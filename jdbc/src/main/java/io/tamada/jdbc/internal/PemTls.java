@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 record PemTls(@Nullable String rootCert, @Nullable String cert, @Nullable String key)
         implements ApiTls {
 
+    private static final int BYTES_MAX = 4_000_000;
+
     @Override
     public SSLContext load() throws IOException {
         try {
@@ -93,9 +95,13 @@ record PemTls(@Nullable String rootCert, @Nullable String cert, @Nullable String
         String begin = "-----BEGIN " + label + "-----";
         List<byte[]> found = new ArrayList<>();
         try (InputStream in = new FileInputStream(file)) {
+            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+            if (bytes.length > BYTES_MAX) {
+                throw new IOException(file + " is too large; the limit is " + BYTES_MAX + " bytes");
+            }
             Matcher block =
                     Pattern.compile(begin + "([^-]+)")
-                            .matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1));
+                            .matcher(new String(bytes, StandardCharsets.ISO_8859_1));
             while (block.find()) {
                 found.add(Base64.getMimeDecoder().decode(block.group(1)));
             }

@@ -19,7 +19,7 @@ public final class CipherSuites {
     private static final Pattern UNSUPPORTED =
             Pattern.compile(
                     "k?RSA(\\+.*)?|MEDIUM|AESCCM8?|(ARIA|CAMELLIA)\\w*"
-                            + "|([A-Z0-9]+-)+(SHA\\d*|MD5|CCM8?|POLY1305)");
+                            + "|([A-Z0-9]+-)++(SHA\\d*|MD5|CCM8?|POLY1305)");
 
     private CipherSuites() {}
 

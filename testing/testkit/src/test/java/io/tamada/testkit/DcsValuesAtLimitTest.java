@@ -54,8 +54,10 @@ class DcsValuesAtLimitTest {
                     key.equals("history") ? "[%s0]" : "{\"tags\":{\"a\":[%s0]}}",
                     List.of("{},", "{\"a\":{}},", "[1,2,\"a\"],", "[", "1"),
                     text -> decode(key, text));
-            String most = "{\"a\":[" + "{\"a\":{}},".repeat(Input.VALUES_MAX / 2 - 2) + "0]}";
+            String most = "{\"a\":[" + "{\"a\":{}},".repeat(Input.KEY_VALUES_MAX / 2 - 2) + "0]}";
             assertThat(decode(key, most).problems()).noneMatch(text -> text.contains("limit"));
+            String more = "{\"a\":[" + "0,".repeat(Input.VALUES_MAX) + "0]}";
+            assertThat(decode(key, more).problems()).anyMatch(text -> text.contains("limit"));
         }
         for (var key : TEXTS.entrySet()) {
             for (String frame : key.getValue()) {
