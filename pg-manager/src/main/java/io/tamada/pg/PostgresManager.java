@@ -248,6 +248,7 @@ public final class PostgresManager implements PostgresControl {
                         instance.store::unwritable,
                         callbacks,
                         target,
+                        actions,
                         changes::notifyListeners);
         replication =
                 new Replication(

@@ -81,7 +81,10 @@ public enum Action {
             "replay waits for their queries, and commits or a promotion wait for replay"),
 
     // The configuration.
-    ;
+    START_WITH_PREVIOUS_VALUES(
+            InPause.ALLOWED,
+            "start PostgreSQL with previous values",
+            "it has failed twice with the same error on parameters that have never been in effect");
 
     /// What a pause of the cluster means for an action.
     public enum InPause {

@@ -11,6 +11,8 @@ import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.ConfigurationCheck;
+import io.tamada.pg.action.Action;
+import io.tamada.pg.action.Actions;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.trial.Trials;
 import io.tamada.pg.format.ControlFile;
@@ -27,6 +29,7 @@ import io.tamada.pg.server.StartRecord.Fallback;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
@@ -70,6 +73,7 @@ public final class Configuration implements AutoCloseable {
     private final BooleanSupplier bootstrapping;
     private final RoleCallbacks callbacks;
     private final TargetTimeline target;
+    private final Actions actions;
     private final Runnable changed;
 
     private final RunningParameters running;
@@ -102,6 +106,7 @@ public final class Configuration implements AutoCloseable {
             Supplier<@Nullable String> unwritable,
             RoleCallbacks callbacks,
             TargetTimeline target,
+            Actions actions,
             Runnable changed) {
         time = background.time();
         this.settings = settings;
@@ -114,6 +119,7 @@ public final class Configuration implements AutoCloseable {
         this.bootstrapping = bootstrapping;
         this.callbacks = callbacks;
         this.target = target;
+        this.actions = actions;
         this.changed = changed;
         ConfigFiles files = new ConfigFiles(settings, data);
         running = new RunningParameters(data, files, postmaster, sql);
@@ -200,7 +206,18 @@ public final class Configuration implements AutoCloseable {
     /// Writes the files, and resets the state that was recorded for the previous server process.
     private Parameters launchWith(Content content, @Nullable RecoverySettings recovery)
             throws IOException {
-        writer.write(content, recovery);
+        Fallback fallback = content.choice().fallback();
+        if (fallback == null) {
+            writer.write(content, recovery);
+        } else {
+            actions.perform(
+                    Action.START_WITH_PREVIOUS_VALUES,
+                    "with the new ones " + fallback.reason(),
+                    () -> {
+                        writer.write(content, recovery);
+                        return List.of(ServerConfig.paths(fallback.settings()));
+                    });
+        }
         lastGood.launches();
         if (!content.choice().withheld().isEmpty()) {
             // Only the running server can tell which of them are pending.

@@ -6,6 +6,7 @@ import io.tamada.dcs.Json;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.pg.Scripts;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +91,8 @@ class FallbackLimitsTest extends ServerFixture {
                         "on",
                         "archive_command",
                         "true"));
+        List<ServerAction> journal = new CopyOnWriteArrayList<>();
+        var _ = one.manager.onAction(journal::add);
         String killed = fatal("the database system is starting up").replace("exit 1", "kill -9 $$");
         for (String[] failures :
                 List.of(
@@ -102,8 +106,21 @@ class FallbackLimitsTest extends ServerFixture {
                     .contains("max_files_per_process");
         }
 
+        assertThat(journal).isEmpty();
+
         nextStarts(fatal("same"), fatal("same"));
         one.succeed(START);
+        // This start keeps the fallback.
+        one.succeed(FAST);
+        one.succeed(START);
+        assertThat(journal)
+                .hasSize(2)
+                .allSatisfy(entry -> {
+                    assertThat(entry.id()).isEqualTo("start-with-previous-values");
+                    assertThat(entry.text())
+                            .endsWith(": postgresql.parameters.max_files_per_process");
+                    assertThat(entry.because()).contains("FATAL", "same");
+                });
         assertThat(one.sql("SHOW max_files_per_process")).isEqualTo("1000");
         assertThat(one.sql("SHOW work_mem")).isEqualTo("7MB");
         assertThat(one.sql("SHOW archive_mode")).isEqualTo("on");

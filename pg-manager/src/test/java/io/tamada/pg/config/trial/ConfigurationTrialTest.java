@@ -432,8 +432,19 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
-    void whatTheServerWouldRefuseIsNotWritten() throws Exception {
-        TestServer one = server("one");
+    void whatTheServerWouldRefuseIsNotWritten() throws InterruptedException {
+        refusedValues(Map.of());
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {"9.6", "10", "11", "12", "14", "16", "17", "18", "19"})
+    void theSameOnOtherVersions(String major) throws InterruptedException {
+        refusedValues(UnpackedServer.settings(major));
+    }
+
+    private void refusedValues(Map<String, ?> version) throws InterruptedException {
+        TestServer one = server("one", version);
         Map<String, Object> parameters = new HashMap<>();
         parameters.put("work_mem", "1kB");
         parameters.put("wal_sync_method", "often");
