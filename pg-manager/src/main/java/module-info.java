@@ -22,7 +22,8 @@ module io.tamada.pg {
     exports io.tamada.pg.source to
             io.tamada.node;
     exports io.tamada.pg.settings to
-            io.tamada.node;
+            io.tamada.node,
+            io.tamada.simulator;
     exports io.tamada.pg.upgrade to
             io.tamada.node;
     // The simulator runs their pure verdicts. The doctor asks where diverged WAL can be saved.
@@ -31,6 +32,10 @@ module io.tamada.pg {
     exports io.tamada.pg.replication to
             io.tamada.simulator;
     exports io.tamada.pg.task to
+            io.tamada.simulator;
+    exports io.tamada.pg.config to
+            io.tamada.simulator;
+    exports io.tamada.pg.server to
             io.tamada.simulator;
     exports io.tamada.pg.health to
             io.tamada.simulator;

@@ -41,9 +41,18 @@ public final class Mutants {
 
     private static final List<Variant> ALL = all0();
 
+    private static final String WRONG_SETTINGS =
+            "wrong settings are undone with the other faults; WrongSettingsTest catches it";
+
     /// Mutants that usually survive the default budget, with the reason.
     private static final Map<String, String> ELUSIVE =
             Map.ofEntries(
+                    Map.entry("trial-ignored", WRONG_SETTINGS),
+                    Map.entry("never-falls-back", WRONG_SETTINGS),
+                    Map.entry("pending-counts-as-started", WRONG_SETTINGS),
+                    Map.entry("falls-back-at-once", WRONG_SETTINGS),
+                    Map.entry("fallback-ends-archiving", WRONG_SETTINGS),
+                    Map.entry("fallback-never-ends", WRONG_SETTINGS),
                     Map.entry(
                             "refusal-unheard",
                             "the loop reads the leader key as well, and drops a lease that the DCS does not show as its own"),
@@ -147,6 +156,7 @@ public final class Mutants {
         all.addAll(whenToStop());
         all.addAll(whatToDoWithData());
         all.addAll(PortMutants.all());
+        all.addAll(ConfigMutants.all());
         all.addAll(TrustingMutants.all());
         all.addAll(WaitingMutants.all());
         all.addAll(RelaxedMutants.all());

@@ -7,6 +7,8 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.SlotRecord;
+import io.tamada.pg.server.StartRecord;
+import io.tamada.pg.settings.ServerConfig;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,12 @@ public final class DataDirectory {
 
     /// Whether the agent has marked the data as a copy that must catch up.
     boolean copied;
+
+    /// The parameters in `postgresql.conf`.
+    ServerConfig conf = ServerParameters.EMPTY;
+
+    /// Null if there is none, or it is another member's.
+    @Nullable StartRecord started;
 
     Upstream upstream = Upstream.none();
     String synchronousStandbyNames = "";
@@ -90,6 +98,8 @@ public final class DataDirectory {
     final void follow(DataDirectory source) {
         branch = source.branch;
         origin = source.origin;
+        conf = source.conf;
+        started = null;
         position = source.position;
         checkpoint = source.position;
         redo = source.redo;

@@ -42,6 +42,7 @@ public final class PostgresPort implements PostgresControl {
     private final Machine machine;
     private final PostgresServer server;
     private final PostgresTasks tasks;
+    private final ConfigPort config;
     private final Shutdowns shutdowns;
     private final Blockers blockers;
     private final Scripts scripts;
@@ -59,6 +60,7 @@ public final class PostgresPort implements PostgresControl {
         this.world = world;
         this.machine = machine;
         this.server = machine.postgres();
+        this.config = new ConfigPort(world, server, actions);
         this.scripts = new Scripts(machine);
         this.shutdowns = new Shutdowns(world, server, actions);
         this.blockers = new Blockers(world, server, actions);
@@ -97,6 +99,14 @@ public final class PostgresPort implements PostgresControl {
         return blockers;
     }
 
+    public ConfigPort config() {
+        return config;
+    }
+
+    boolean isStopAsked() {
+        return stopAsked;
+    }
+
     void stopIsAsked(boolean asked) {
         stopAsked = asked;
     }
@@ -110,6 +120,11 @@ public final class PostgresPort implements PostgresControl {
             scripts.ready();
         }
         return seen;
+    }
+
+    @Override
+    public void maintain(LocalPostgres seen) {
+        config.maintain();
     }
 
     private LocalPostgres probe(Deadline by) throws InterruptedException {
@@ -276,6 +291,10 @@ public final class PostgresPort implements PostgresControl {
     @Override
     public OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
         takeTime(MILLIS, 20 * MILLIS);
+        if (order instanceof PostgresOrder.Configure(var cluster)) {
+            // This needs neither data nor a login.
+            config.configure(cluster);
+        }
         DataDirectory data = server.disk();
         if (data == null) {
             return new OrderResult.Failed("there is no data");

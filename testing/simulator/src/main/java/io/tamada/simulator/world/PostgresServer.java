@@ -63,6 +63,7 @@ public final class PostgresServer {
     private Reply<Boolean> change;
     private long slowNanos;
     private long shutdownNanos;
+    private final ServerParameters parameters = new ServerParameters();
     private final Replay replay;
     private final RestoreCommand restoreCommand;
 
@@ -81,6 +82,10 @@ public final class PostgresServer {
 
     public Machine machine() {
         return machine;
+    }
+
+    public ServerParameters parameters() {
+        return parameters;
     }
 
     public Phase phase() {

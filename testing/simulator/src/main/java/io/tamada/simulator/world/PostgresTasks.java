@@ -145,8 +145,20 @@ final class PostgresTasks {
                         "the data is a backup that must be recovered as a standby", false);
             }
             port.completeResentSegment();
-            server.start(standby);
+            server.data().standbySignal = standby;
+            return port.config()
+                    .start(() -> {
+                        if (port.isStopAsked()) {
+                            return failed("the server was fenced between two attempts");
+                        }
+                        server.start(standby);
+                        return awaitStart(timeout);
+                    });
         }
+        return awaitStart(timeout);
+    }
+
+    private TaskResult awaitStart(Duration timeout) throws InterruptedException {
         awaitServer(() -> server.phase() != Phase.STARTING, limit(timeout));
         return switch (server.phase()) {
             case STARTING -> new TaskResult.StillStarting();
@@ -194,6 +206,9 @@ final class PostgresTasks {
         shutDown(Mode.FAST, null, false);
         if (upstream != null && server.hasData()) {
             server.data().upstream = upstream;
+        }
+        if (upstream == null) {
+            port.config().retryFallback();
         }
         return start(standby, timeout);
     }
