@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -204,6 +205,18 @@ public final class DataDirectory {
     public Stream<Path> segments() throws IOException {
         return names(walDirectory(), SEGMENT.asMatchPredicate()).stream()
                 .map(walDirectory()::resolve);
+    }
+
+    /// Returns the segments that have a file, in the order of their names. A file that was created
+    /// ahead of time is not [begun][WalSegment#isBegunIn].
+    public List<WalSegment> segments(long size) throws IOException {
+        return Files.isDirectory(walDirectory())
+                ? names(walDirectory(), _ -> true).stream()
+                        .sorted()
+                        .map(name -> WalSegment.parse(name, size))
+                        .filter(Objects::nonNull)
+                        .toList()
+                : List.of();
     }
 
     public boolean hasStandbySignal() {

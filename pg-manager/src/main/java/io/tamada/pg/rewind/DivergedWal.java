@@ -22,12 +22,10 @@ import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -53,14 +51,20 @@ public final class DivergedWal {
     private final DataDirectory data;
     private final Job job;
 
-    public DivergedWal(Background background, Supplier<ServerSettings> settings, DataStore store, ControlFile controlFile, WalRecords records, RewindSource source) {
+    public DivergedWal(
+            Background background,
+            Supplier<ServerSettings> settings,
+            DataStore store,
+            ControlFile controlFile,
+            WalRecords records,
+            RewindSource source) {
         this.settings = settings;
         this.store = store;
         this.controlFile = controlFile;
         this.records = records;
         this.source = source;
-data = store.directory();
-job = background.job("saved-wal");
+        data = store.directory();
+        job = background.job("saved-wal");
     }
 
     /// Returns why a member with these settings has no place for the WAL; null if it has one.
@@ -117,27 +121,24 @@ job = background.job("saved-wal");
         for (LostCommits.Wal wal : branches) {
             Fork fork = fork(wal.timeline(), end, theirs, diverged);
             if (fork != null) {
-                return keep(
-                        LostCommits.after(fork, data, records, wal),
-                        mayBeAcknowledged(wal, fork));
+                try (LostCommits commits = LostCommits.after(fork, data, records, wal)) {
+                    return keep(commits, mayBeAcknowledged(wal, fork));
+                }
             }
         }
         return null;
     }
 
-    private String systemId(
-            @Nullable ControlData control, LostCommits.Wal wal)
-            throws IOException {
+    private String systemId(@Nullable ControlData control, LostCommits.Wal wal) throws IOException {
         return control != null
                 ? control.systemId().value()
                 : WalSegment.containing(wal.timeline(), wal.known(), wal.segmentSize())
                         .systemIdIn(data.walDirectory());
     }
 
-    private SourceHistory history(ServerAddress address)
-            throws IOException {
+    private SourceHistory history(ServerAddress address) throws IOException {
         try {
- return source.history(address);
+            return source.history(address);
         } catch (SQLException e) {
             throw new IOException(
                     "could not ask the source which commits it lacks: " + Sql.problem(e), e);
@@ -146,36 +147,30 @@ job = background.job("saved-wal");
 
     /// Returns the timelines on which the local WAL may end, the latest first. A standby's control
     /// file lags behind its WAL, and a damaged one shows nothing.
-    private List<LostCommits.Wal> branches(
-            ControlFile.@Nullable Read read) throws IOException {
+    private List<LostCommits.Wal> branches(ControlFile.@Nullable Read read) throws IOException {
         long size = read != null ? read.segmentSize() : data.segmentSize();
         List<LostCommits.Wal> branches = new ArrayList<>();
-        WalSegment last = Long.bitCount(size) == 1 ? lastSegment(size) : null;
+        List<WalSegment> files = Long.bitCount(size) == 1 ? data.segments(size) : List.of();
+        WalSegment last = lastBegun(files);
         if (read == null) {
             return last == null
                     ? List.of()
-                    : List.of(new LostCommits.Wal(last.timeline(), last.start(), size));
+                    : List.of(new LostCommits.Wal(last.timeline(), last.start(), size, files));
         }
         ControlData control = read.control();
         if (last != null
                 && !control.state().wasPrimary()
                 && last.timeline().isAfter(control.latestTimeline())) {
-            branches.add(new LostCommits.Wal(last.timeline(), control.checkpoint(), size));
+            branches.add(new LostCommits.Wal(last.timeline(), control.checkpoint(), size, files));
         }
-        branches.add(new LostCommits.Wal(control.latestTimeline(), control.checkpoint(), size));
+        branches.add(
+                new LostCommits.Wal(control.latestTimeline(), control.checkpoint(), size, files));
         return branches;
     }
 
-    private @Nullable WalSegment lastSegment(long size)
-            throws IOException {
-        Path directory = data.walDirectory();
-        if (!Files.isDirectory(directory)) {
-            return null;
-        }
-        for (Path file : data.segments().sorted(Comparator.reverseOrder()).toList()) {
-            WalSegment segment = WalSegment.parse(String.valueOf(file.getFileName()), size);
-            if (segment != null
-                    && segment.isBegunIn(directory)
+    private @Nullable WalSegment lastBegun(List<WalSegment> files) throws IOException {
+        for (WalSegment segment : files.reversed()) {
+            if (segment.isBegunIn(data.walDirectory())
                     && data.history(segment.timeline()) != null) {
                 return segment;
             }
@@ -183,14 +178,9 @@ job = background.job("saved-wal");
         return null;
     }
 
-    private @Nullable Fork fork(
-            Timeline ours,
-            Lsn end,
-            SourceHistory theirs,
-            boolean diverged) {
+    private @Nullable Fork fork(Timeline ours, Lsn end, SourceHistory theirs, boolean diverged) {
         TimelineHistory known =
-                Objects.requireNonNullElse(
-                        data.effectiveHistory(ours), TimelineHistory.EMPTY);
+                Objects.requireNonNullElse(data.effectiveHistory(ours), TimelineHistory.EMPTY);
         Fork fork = Fork.between(ours, known, end, theirs.timeline(), theirs.history());
         // Two promotions may have started timelines with the same number at the same position.
         for (Lineage.Promotion own : lineage.promotions()) {

@@ -8,36 +8,36 @@ import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.format.WalRecords.Commit;
 import io.tamada.pg.format.WalSegment;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.Writer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The transactions that a stopped server has committed or prepared after a divergence point. They
-/// are read with `pg_waldump`, and only counted in memory.
-final class LostCommits {
+/// are read once, and may be too many to hold in memory.
+final class LostCommits implements AutoCloseable {
 
     private static final Duration READING_MAX = Duration.ofMinutes(10);
-
 
     /// The WAL of the local data.
     ///
     /// @param timeline its latest timeline
     /// @param known a position that it is known to reach
-    record Wal(Timeline timeline, Lsn known, long segmentSize) {}
-
+    /// @param files the segments that have a file, in the order of their names
+    record Wal(Timeline timeline, Lsn known, long segmentSize, List<WalSegment> files) {}
 
     private final DataDirectory data;
     private final WalRecords records;
     private final Wal wal;
     private final Fork fork;
+    private final CommitList list = new CommitList();
+
+    /// The segments with WAL after the divergence point, in the order of their names.
+    private final List<WalSegment> written = new ArrayList<>();
+
     private long count;
     private @Nullable Commit first;
     private @Nullable Commit last;
@@ -47,7 +47,7 @@ final class LostCommits {
 
     private LostCommits(DataDirectory data, WalRecords records, Wal wal, Fork fork) {
         this.data = data;
- this.records = records;
+        this.records = records;
         this.wal = wal;
         this.fork = fork;
     }
@@ -55,18 +55,31 @@ final class LostCommits {
     static LostCommits after(Fork fork, DataDirectory data, WalRecords records, Wal wal)
             throws IOException, InterruptedException {
         LostCommits lost = new LostCommits(data, records, wal, fork);
-        lost.gap = lost.read(lost::count);
-        return lost;
+        for (WalSegment segment : wal.files()) {
+            if (!segment.timeline().isBefore(fork.timeline())
+                    && segment.end().isAfter(fork.at())
+                    && segment.isBegunIn(data.walDirectory())) {
+                lost.written.add(segment);
+            }
+        }
+        try {
+            lost.gap = lost.read();
+            return lost;
+        } catch (InterruptedException | RuntimeException e) {
+            lost.close();
+            throw e;
+        }
     }
 
     private void count(Commit commit) {
         first = Objects.requireNonNullElse(first, commit);
         last = commit;
         count++;
+        list.add(commit);
     }
 
     /// Whether there certainly is none.
-    boolean isEmpty() throws IOException {
+    boolean isEmpty() {
         return count == 0
                 && (gap == null || (!wal.known().isAfter(fork.at()) && segments().isEmpty()));
     }
@@ -106,26 +119,13 @@ final class LostCommits {
     }
 
     /// Writes a heading and a line for each.
-    void list(Path file) throws IOException, InterruptedException {
-        try (Writer list = Files.newBufferedWriter(file)) {
-            list.write("transaction\tcommit record\ttime\n");
-            var _ =
-                    read(commit -> {
-                        try {
-                            list.write(
-                                    commit.transaction()
-                                            + "\t"
-                                            + commit.at()
-                                            + "\t"
-                                            + commit.time()
-                                            + "\n");
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    });
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
+    void list(Path file) throws IOException {
+        list.copyTo(file);
+    }
+
+    @Override
+    public void close() {
+        list.close();
     }
 
     /// Returns the segments that hold them, and the history files.
@@ -138,34 +138,18 @@ final class LostCommits {
         return files;
     }
 
-    private List<WalSegment> segments() throws IOException {
+    private List<WalSegment> segments() {
         // The last record may continue in the next segment.
         Lsn end = gap == null && last != null ? last.at().plus(wal.segmentSize()) : null;
-        return written().stream()
+        return written.stream()
                 .filter(segment -> end == null || !segment.start().isAfter(end))
                 .toList();
-    }
-
-    /// Returns the segments with WAL after the divergence point, in the order of their names.
-    private List<WalSegment> written() throws IOException {
-        List<WalSegment> found = new ArrayList<>();
-        for (Path file : data.segments().sorted().toList()) {
-            WalSegment segment =
-                    WalSegment.parse(String.valueOf(file.getFileName()), wal.segmentSize());
-            if (segment != null
-                    && !segment.timeline().isBefore(fork.timeline())
-                    && segment.end().isAfter(fork.at())
-                    && segment.isBegunIn(data.walDirectory())) {
-                found.add(segment);
-            }
-        }
-        return found;
     }
 
     /// The server may have been on several timelines after the divergence point.
     ///
     /// @return why some WAL could not be read; null if all was
-    private @Nullable String read(Consumer<Commit> sink) throws IOException, InterruptedException {
+    private @Nullable String read() throws InterruptedException {
         Lsn from = fork.at();
         String problem = null;
         TimelineHistory history =
@@ -173,22 +157,21 @@ final class LostCommits {
                         data.effectiveHistory(wal.timeline()), TimelineHistory.EMPTY);
         for (TimelineHistory.Switch ended : history.switches()) {
             if (!ended.parent().isBefore(fork.timeline()) && ended.at().isAfter(from)) {
-                String found = read(ended.parent(), from, ended.at(), sink);
+                String found = read(ended.parent(), from, ended.at());
                 problem = found != null ? found : problem;
                 from = ended.at();
             }
         }
-        String found = read(wal.timeline(), from, null, sink);
+        String found = read(wal.timeline(), from, null);
         return found != null ? found : problem;
     }
 
     /// @param end null for the end of the WAL
-    private @Nullable String read(
-            Timeline timeline, Lsn from, @Nullable Lsn end, Consumer<Commit> sink)
-            throws IOException, InterruptedException {
+    private @Nullable String read(Timeline timeline, Lsn from, @Nullable Lsn end)
+            throws InterruptedException {
         Lsn needed = Objects.requireNonNullElse(end, wal.known());
         WalSegment first =
-                written().stream()
+                written.stream()
                         .filter(segment ->
                                 segment.timeline().equals(timeline) && segment.end().isAfter(from))
                         .filter(segment -> end == null || segment.start().isBefore(end))
@@ -198,7 +181,14 @@ final class LostCommits {
             return from.isBefore(needed) ? missing(timeline, from) : null;
         }
         WalSegment last = first.lastIn(data.walDirectory(), end);
-        WalRecords.Unread unread = records.commits(first, last, Lsn.max(from, first.start()), end == null || end.isAfter(last.end()) ? last.end() : end, sink, READING_MAX);
+        WalRecords.Unread unread =
+                records.commits(
+                        first,
+                        last,
+                        Lsn.max(from, first.start()),
+                        end == null || end.isAfter(last.end()) ? last.end() : end,
+                        this::count,
+                        READING_MAX);
         if (first.start().isAfter(from)) {
             return missing(timeline, from);
         }
