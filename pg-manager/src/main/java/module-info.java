@@ -17,6 +17,8 @@ module io.tamada.pg {
             io.tamada.node;
     exports io.tamada.pg.internal to
             io.tamada.node;
+    exports io.tamada.pg.format to
+            io.tamada.node;
     exports io.tamada.pg.hba to
             io.tamada.node;
     exports io.tamada.pg.source to

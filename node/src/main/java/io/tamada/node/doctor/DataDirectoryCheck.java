@@ -1,5 +1,7 @@
 package io.tamada.node.doctor;
 
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.format.ControlFile;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Initialization;
@@ -192,7 +194,7 @@ final class DataDirectoryCheck implements Check {
         if (program == null || !Files.isRegularFile(data.resolve("global/pg_control"))) {
             return;
         }
-        CommandResult result = new Programs(context).run(program, data.toString());
+        CommandResult result = ControlFile.describe(new CommandRunner(), program.toString(), data);
         if (!result.succeeded()) {
             found.add(
                     Diagnosis.problem(
@@ -210,7 +212,7 @@ final class DataDirectoryCheck implements Check {
                             "the file is corrupt or from another version, so PostgreSQL does not start",
                             "restore from a backup, or empty the directory so that it is cloned again"));
         }
-        Map<String, String> values = values(result.out());
+        Map<String, String> values = ControlFile.parse(result.out());
         identity(context, values.get("Database system identifier"), found);
         boolean hints = "on".equals(values.get("wal_log_hints setting"));
         boolean checksums = !"0".equals(values.getOrDefault("Data page checksum version", "0"));
@@ -222,18 +224,6 @@ final class DataDirectoryCheck implements Check {
                             "pg_rewind requires one of them, so a former primary must be reinitialized",
                             "set wal_log_hints to on in the dynamic configuration and restart PostgreSQL, or run pg_checksums --enable while it is stopped"));
         }
-    }
-
-    private static Map<String, String> values(String output) {
-        Map<String, String> values = new HashMap<>();
-        output.lines()
-                .forEach(line -> {
-                    int colon = line.indexOf(':');
-                    if (colon > 0) {
-                        values.put(line.substring(0, colon), line.substring(colon + 1).strip());
-                    }
-                });
-        return values;
     }
 
     private static void identity(

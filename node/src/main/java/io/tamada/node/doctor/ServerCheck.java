@@ -1,5 +1,6 @@
 package io.tamada.node.doctor;
 
+import io.tamada.pg.format.PostmasterFile;
 import io.tamada.configuration.HostPort;
 import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.model.MemberStatus;
@@ -23,8 +24,6 @@ final class ServerCheck implements Check {
 
     private static final String NAME = "server";
 
-    /// The zero-based line of `postmaster.pid` that contains the socket directory.
-    private static final int SOCKET_LINE = 4;
 
     @Override
     public List<Diagnosis> examine(DiagnosticContext context) {
@@ -75,13 +74,8 @@ final class ServerCheck implements Check {
         if (!AccessCheck.agentUsesSocket(context)) {
             return own;
         }
-        try {
-            List<String> lines = Files.readAllLines(context.dataDir().resolve("postmaster.pid"));
-            String directory = lines.size() > SOCKET_LINE ? lines.get(SOCKET_LINE) : "";
-            return directory.startsWith("/") ? new Server(directory, own.port()) : own;
-        } catch (IOException e) {
-            return own;
-        }
+        PostmasterFile file = PostmasterFile.read(context.dataDir());
+        return file != null && file.socketDirectory().startsWith("/") ? new Server(file.socketDirectory(), own.port()) : own;
     }
 
     private static void superuser(DiagnosticContext context, Server own, List<Diagnosis> found) {

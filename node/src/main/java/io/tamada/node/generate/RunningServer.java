@@ -1,5 +1,7 @@
 package io.tamada.node.generate;
 
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.format.PostmasterFile;
 import io.tamada.ha.model.internal.SharedParameter;
 import io.tamada.pg.sql.DriverLogin;
 import java.io.IOException;
@@ -115,12 +117,8 @@ record RunningServer(
 
     /// Returns the directory of the postmaster executable, which must be running on this host.
     private static @Nullable Path programs(@Nullable String dataDirectory) {
-        try {
-            Path file = Path.of(dataDirectory == null ? "" : dataDirectory, "postmaster.pid");
-            String pid = Files.readAllLines(file).getFirst().strip();
-            return Files.readSymbolicLink(Path.of("/proc", pid, "exe")).getParent();
-        } catch (IOException | RuntimeException e) {
-            return null;
-        }
+        PostmasterFile file = dataDirectory == null ? null : PostmasterFile.read(Path.of(dataDirectory));
+        Path program = file == null ? null : OsProcess.executable(file.pid());
+        return program == null ? null : program.getParent();
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.node.internal;
 
+import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.os.OsProcess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,16 +17,18 @@ public record RunningPostmaster(long pid, int port) {
 
     /// Returns empty if no postmaster is running or the PID file is stale.
     public static Optional<RunningPostmaster> of(Path dataDir) {
+        PostmasterFile file = PostmasterFile.read(dataDir);
+        if (file == null) {
+ return Optional.empty();
+}
+        long pid = file.pid();
         try {
-            List<String> lines = Files.readAllLines(dataDir.resolve("postmaster.pid"));
-            long pid = Long.parseLong(lines.getFirst().strip());
             boolean ours =
                     OsProcess.HAS_PROC
                             ? Files.isSameFile(Path.of("/proc/" + pid + "/cwd"), dataDir)
                             : OsProcess.of(pid) != null;
-            int port = lines.size() > 3 ? Integer.parseInt(lines.get(3).strip()) : 0;
-            return ours ? Optional.of(new RunningPostmaster(pid, port)) : Optional.empty();
-        } catch (IOException | NumberFormatException | java.util.NoSuchElementException e) {
+            return ours ? Optional.of(new RunningPostmaster(pid, file.port())) : Optional.empty();
+        } catch (IOException e) {
             return Optional.empty();
         }
     }

@@ -1,5 +1,6 @@
 package io.tamada.pg.format;
 
+import java.nio.file.Path;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
@@ -183,9 +184,7 @@ public final class ControlFile {
 
     /// Only the bytes can prove damage: the tool fails in the same way for many other reasons.
     private @Nullable Read explain(ByteBuffer bytes) throws IOException, InterruptedException {
-        Command command =
-                Command.of(binaries.path("pg_controldata"), data.root().toString()).with(ENGLISH);
-        CommandResult result = runner.run(command, TOOL_TIMEOUT);
+        CommandResult result = describe(runner, binaries.path("pg_controldata"), data.root());
         Map<String, String> values = parse(result.out());
         ControlData plain = result.succeeded() ? control(values) : null;
         if (plain == null && !ControlBytes.hasChecksum(bytes)) {
@@ -209,6 +208,12 @@ public final class ControlFile {
         } catch (NoSuchFileException _) {
             return null;
         }
+    }
+
+    /// Runs `pg_controldata`, whose output [#parse] reads.
+    public static CommandResult describe(CommandRunner runner, String program, Path dataDirectory)
+            throws InterruptedException {
+        return runner.run(Command.of(program, dataDirectory.toString()).with(ENGLISH), TOOL_TIMEOUT);
     }
 
     public static Map<String, String> parse(String output) {

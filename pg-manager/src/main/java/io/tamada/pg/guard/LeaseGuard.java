@@ -1,5 +1,6 @@
 package io.tamada.pg.guard;
 
+import io.tamada.pg.os.Wait;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.Watchdog;
@@ -216,7 +217,7 @@ public final class LeaseGuard implements Watchdog {
         LOG.log(System.Logger.Level.WARNING, "The lease guard exited unexpectedly: restarting it");
         try {
             if (time.nanos() - startedNanos < RESTART_PAUSE.toNanos()) {
-                Thread.sleep(RESTART_PAUSE);
+                Wait.pause(RESTART_PAUSE);
             }
             var _ = ensureRunning();
         } catch (InterruptedException e) {

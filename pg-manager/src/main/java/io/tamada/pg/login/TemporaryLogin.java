@@ -1,5 +1,6 @@
 package io.tamada.pg.login;
 
+import io.tamada.pg.os.Wait;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.config.file.ConfigFiles;
@@ -78,7 +79,7 @@ final class TemporaryLogin {
             postmaster.signal(Signal.HUP);
             long end = System.nanoTime() + RELOAD_WAIT.toNanos();
             while (true) {
-                Thread.sleep(POLL);
+                Wait.pause(POLL);
                 try {
                     return Sql.open(target);
                 } catch (SQLException e) {

@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.os.Wait;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.os.FileId;
@@ -472,7 +473,7 @@ public final class Postmaster {
                     return false;
                 }
                 try {
-                    Thread.sleep(POLL);
+                    Wait.pause(POLL);
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }

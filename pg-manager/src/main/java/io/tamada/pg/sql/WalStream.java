@@ -1,5 +1,6 @@
 package io.tamada.pg.sql;
 
+import io.tamada.pg.os.Wait;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import java.sql.Connection;
@@ -49,7 +50,7 @@ public final class WalStream {
             while (left > 0 && System.nanoTime() - end < 0) {
                 byte[] message = stream.readFromCopy(false);
                 if (message == null) {
-                    Thread.sleep(POLL);
+                    Wait.pause(POLL);
                 } else if (message[0] == 'w') {
                     int part = (int) Math.min(left, message.length - HEADER_BYTES);
                     sink.write(message, HEADER_BYTES, part);
