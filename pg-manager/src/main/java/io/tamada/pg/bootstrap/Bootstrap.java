@@ -10,7 +10,6 @@ import io.tamada.pg.config.Configuration;
 import io.tamada.pg.data.DataState;
 import io.tamada.pg.data.DataStore;
 import io.tamada.pg.hooks.RoleCallbacks;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.ServerSettings;
@@ -56,8 +55,7 @@ public final class Bootstrap {
 
     /// Creates the data directory and starts the server. Resumes an interrupted bootstrap whose
     /// data is complete.
-    public TaskResult initialize(PostgresInstance instance, TaskProgress progress, long fence)
-            throws InterruptedException {
+    public TaskResult initialize(TaskProgress progress, long fence) throws InterruptedException {
         boolean resumes = store.state() instanceof DataState.Recovering;
         String obstacle = newData.begin();
         if (obstacle != null) {

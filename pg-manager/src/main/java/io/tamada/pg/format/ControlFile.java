@@ -1,6 +1,5 @@
 package io.tamada.pg.format;
 
-import java.nio.file.Path;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
@@ -17,6 +16,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -213,7 +213,8 @@ public final class ControlFile {
     /// Runs `pg_controldata`, whose output [#parse] reads.
     public static CommandResult describe(CommandRunner runner, String program, Path dataDirectory)
             throws InterruptedException {
-        return runner.run(Command.of(program, dataDirectory.toString()).with(ENGLISH), TOOL_TIMEOUT);
+        return runner.run(
+                Command.of(program, dataDirectory.toString()).with(ENGLISH), TOOL_TIMEOUT);
     }
 
     public static Map<String, String> parse(String output) {

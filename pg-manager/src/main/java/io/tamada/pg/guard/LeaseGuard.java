@@ -1,6 +1,5 @@
 package io.tamada.pg.guard;
 
-import io.tamada.pg.os.Wait;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.Watchdog;
@@ -9,6 +8,7 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.guard.internal.GuardFile;
 import io.tamada.pg.os.OwnUser;
 import io.tamada.pg.os.RuntimeFiles;
+import io.tamada.pg.os.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -36,13 +36,16 @@ public final class OrphanedProcesses {
         return found.isEmpty() ? null : writers.stillWriting(found.getFirst());
     }
 
-    /// Kills these processes. Use only when the data will be replaced anyway.
-    public void end() throws InterruptedException {
+    /// Kills these processes, for a task that replaces the data. The others wait for them instead.
+    ///
+    /// @return a message that names one that has survived; null if none has
+    public @Nullable String end() throws InterruptedException {
         var _ =
                 actions.perform(
                         Action.KILL_ORPHANED_PROGRAMS,
                         "they have outlived an earlier agent",
                         this::kill);
+        return on();
     }
 
     private List<String> kill() throws InterruptedException {

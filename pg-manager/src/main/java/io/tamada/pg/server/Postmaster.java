@@ -1,6 +1,5 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.os.Wait;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.os.FileId;
@@ -9,6 +8,7 @@ import io.tamada.pg.os.RuntimeFiles;
 import io.tamada.pg.os.ServerIdentity;
 import io.tamada.pg.os.ServerRecord;
 import io.tamada.pg.os.Signal;
+import io.tamada.pg.os.Wait;
 import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -133,6 +133,12 @@ public final class Postmaster {
     /// Returns why nothing may be started, written or deleted in the data directory, as of the last
     /// [#find]; null if there is no such reason.
     public @Nullable String fault() {
+        return fault;
+    }
+
+    /// Like [#fault], after a new [#find].
+    public @Nullable String checkedFault() {
+        var _ = find();
         return fault;
     }
 

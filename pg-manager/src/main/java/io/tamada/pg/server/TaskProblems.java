@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
@@ -34,9 +35,12 @@ public final class TaskProblems {
         state.updateAndGet(s -> new State(s.notArchived(), s.rewind(), notice));
     }
 
-    /// The server is a primary or a streaming standby again.
-    public void backInService() {
-        state.updateAndGet(s -> new State(null, null, s.shutdown()));
+    /// Forgets the failures once the server is a primary or a streaming standby again.
+    public void observe(LocalPostgres seen) {
+        if (seen instanceof LocalPostgres.Primary
+                || (seen instanceof LocalPostgres.Standby standby && standby.isStreaming())) {
+            state.updateAndGet(s -> new State(null, null, s.shutdown()));
+        }
     }
 
     public List<Problem> current() {

@@ -1,8 +1,8 @@
 package io.tamada.pg.sql;
 
-import io.tamada.pg.os.Wait;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.pg.os.Wait;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,0 +1,69 @@
+package io.tamada.pg;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.pg.settings.ServerSettings;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The settings that are in effect, which every component reads when it needs them.
+final class EffectiveSettings implements Supplier<ServerSettings> {
+
+    private static final System.Logger LOG = System.getLogger(EffectiveSettings.class.getName());
+
+    private final Function<ClusterSettings, @Nullable ServerSettings> effective;
+    private volatile ServerSettings local;
+    private volatile ServerSettings current;
+
+    /// @param effective null to lay the local settings over the dynamic configuration
+    EffectiveSettings(
+            ServerSettings local,
+            @Nullable Function<ClusterSettings, @Nullable ServerSettings> effective) {
+        this.effective = effective == null ? this::overDynamic : effective;
+        this.local = local;
+        current = local;
+    }
+
+    @Override
+    public ServerSettings get() {
+        return current;
+    }
+
+    void replaceLocal(ServerSettings settings) {
+        use(settings);
+        local = settings;
+    }
+
+    /// Keeps the current settings if the dynamic configuration is invalid.
+    void follow(ClusterSettings cluster) {
+        ServerSettings wanted = effective.apply(cluster);
+        if (wanted != null) {
+            use(wanted);
+        }
+    }
+
+    private @Nullable ServerSettings overDynamic(ClusterSettings cluster) {
+        try {
+            return local.over(cluster.document().section("postgresql"));
+        } catch (IllegalArgumentException e) {
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "Cannot apply the dynamic configuration: {0}",
+                    Errors.text(e));
+            return null;
+        }
+    }
+
+    private void use(ServerSettings settings) {
+        if (!settings.dataDir.equals(current.dataDir)) {
+            throw new IllegalArgumentException(
+                    "postgresql.data_dir: cannot change from "
+                            + current.dataDir
+                            + " to "
+                            + settings.dataDir
+                            + " while the agent is running");
+        }
+        current = settings;
+    }
+}

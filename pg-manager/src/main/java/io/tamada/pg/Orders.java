@@ -1,0 +1,121 @@
+package io.tamada.pg;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.time.Deadline;
+import io.tamada.pg.archive.Archive;
+import io.tamada.pg.config.Configuration;
+import io.tamada.pg.data.DataCreation;
+import io.tamada.pg.data.DataStore;
+import io.tamada.pg.hooks.Callbacks;
+import io.tamada.pg.replication.Replication;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.task.PromotionCheckpoint;
+import io.tamada.pg.task.ReplayRelease;
+import io.tamada.pg.timeline.ResentSegment;
+import io.tamada.pg.timeline.TargetTimeline;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// Dispatches the engine's short operations to the components that implement them.
+final class Orders {
+
+    private final EffectiveSettings settings;
+    private final DataStore store;
+    private final Postmaster postmaster;
+    private final DataCreation creation;
+    private final Configuration configuration;
+    private final Replication replication;
+    private final Archive archive;
+    private final TargetTimeline target;
+    private final PromotionCheckpoint checkpoint;
+    private final ReplayRelease replayRelease;
+    private final Callbacks scripts;
+
+    /// Whether the next [PostgresOrder.Configure] follows an operator's reload.
+    private final AtomicBoolean reloaded = new AtomicBoolean();
+
+    Orders(
+            EffectiveSettings settings,
+            DataStore store,
+            Postmaster postmaster,
+            DataCreation creation,
+            Configuration configuration,
+            Replication replication,
+            Archive archive,
+            TargetTimeline target,
+            PromotionCheckpoint checkpoint,
+            ReplayRelease replayRelease,
+            Callbacks scripts) {
+        this.settings = settings;
+        this.store = store;
+        this.postmaster = postmaster;
+        this.creation = creation;
+        this.configuration = configuration;
+        this.replication = replication;
+        this.archive = archive;
+        this.target = target;
+        this.checkpoint = checkpoint;
+        this.replayRelease = replayRelease;
+        this.scripts = scripts;
+    }
+
+    void readFilesAgain() {
+        reloaded.set(true);
+        configuration.readFilesAgain();
+    }
+
+    OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
+        String detached = creation.isFilling() ? null : postmaster.checkedFault();
+        if (detached == null) {
+            configuration.join();
+        } else if (!(order instanceof PostgresOrder.Configure)) {
+            // Configure only stores the settings while the server is not known to be ready.
+            return new OrderResult.Failed(detached);
+        }
+        return switch (order) {
+            case PostgresOrder.Configure(ClusterSettings cluster) -> {
+                settings.follow(cluster);
+                if (reloaded.getAndSet(false)) {
+                    scripts.repeatFailed(settings.get());
+                }
+                replication.configured(cluster);
+                OrderResult result = configuration.configure(cluster, by);
+                try {
+                    if (configuration.isInService()) {
+                        store.serverRuns();
+                    }
+                    yield result;
+                } catch (IOException e) {
+                    yield new OrderResult.Failed(
+                            "could not delete the intent file of a completed operation: " + e);
+                }
+            }
+            case PostgresOrder.Follow(Upstream upstream, boolean leading) -> {
+                if (upstream.isNone()) {
+                    // An election is about to ask for the end of the WAL.
+                    ResentSegment.complete(store.directory());
+                }
+                OrderResult result = replication.follow(upstream, leading, by);
+                if (result instanceof OrderResult.Done) {
+                    archive.follows();
+                }
+                yield result instanceof OrderResult.Done && target.needsRestart()
+                        ? new OrderResult.NeedsRestart("recovery_target_timeline must change")
+                        : result;
+            }
+            case PostgresOrder.SetSynchronousStandbys(String value) ->
+                    replication.setSynchronousStandbys(value, by);
+            case PostgresOrder.SyncSlots(var plan) -> replication.syncSlots(plan, by);
+            case PostgresOrder.ProveSlots proof -> replication.proveSlots(proof);
+            case PostgresOrder.StartCheckpoint() -> {
+                checkpoint.start();
+                yield OrderResult.DONE;
+            }
+            case PostgresOrder.ResumeReplay() -> replayRelease.resume();
+            case PostgresOrder.AssumeRole(var role) -> configuration.assumeRole(role, by);
+        };
+    }
+}

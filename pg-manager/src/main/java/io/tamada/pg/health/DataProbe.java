@@ -1,0 +1,101 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.port.PostgresFacts;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.data.DataStore;
+import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.timeline.HistoryFiles;
+import io.tamada.pg.timeline.LocalLineage;
+import io.tamada.pg.timeline.OriginFile;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the facts about the data directory current.
+public final class DataProbe {
+
+    private final TimeSource time;
+    private final Supplier<ServerSettings> settings;
+    private final DataStore store;
+    private final Postmaster postmaster;
+    private final OrderedSettings ordered;
+    private final OriginFile origin;
+    private final LocalLineage lineage;
+    private final StorageProbe storage;
+
+    private volatile DataFacts facts = DataFacts.NONE;
+    private volatile @Nullable Long detachedSinceNanos;
+
+    public DataProbe(
+            TimeSource time,
+            Supplier<ServerSettings> settings,
+            DataStore store,
+            Postmaster postmaster,
+            OrderedSettings ordered,
+            OriginFile origin,
+            LocalLineage lineage,
+            StorageProbe storage) {
+        this.time = time;
+        this.settings = settings;
+        this.store = store;
+        this.postmaster = postmaster;
+        this.ordered = ordered;
+        this.origin = origin;
+        this.lineage = lineage;
+        this.storage = storage;
+    }
+
+    /// @param history that of the running server's timeline
+    public void look(LocalPostgres seen, @Nullable TimelineHistory history)
+            throws InterruptedException {
+        origin.refresh();
+        store.observe();
+        Lineage promotions = lineage.of(seen);
+        facts =
+                new DataFacts(
+                        store.location(),
+                        history,
+                        postmaster.fault() == null
+                                ? store.interrupted()
+                                : DataFacts.Interrupted.NOTHING,
+                        RecoverySettings.readsArchive(settings.get(), ordered.cluster()),
+                        promotions,
+                        promotions.isKnown()
+                                ? new HistoryFiles(store.directory()).newest(promotions.timeline())
+                                : 0);
+    }
+
+    public DataFacts facts() {
+        return facts;
+    }
+
+    public PostgresFacts.Builder addTo(PostgresFacts.Builder others) {
+        return others.storageFault(storageFault())
+                .data(facts)
+                .origin(origin.current())
+                .copied(store.isCopy())
+                .restores(settings.get().bootstrap.custom() != null);
+    }
+
+    private @Nullable StorageFault storageFault() {
+        StorageFault disk = storage.fault();
+        String detached = postmaster.fault();
+        if (detached == null) {
+            detachedSinceNanos = null;
+            return disk;
+        }
+        long now = time.nanos();
+        long since = Objects.requireNonNullElse(detachedSinceNanos, now);
+        detachedSinceNanos = since;
+        return new StorageFault(detached, true, Duration.ofNanos(now - since), true);
+    }
+}

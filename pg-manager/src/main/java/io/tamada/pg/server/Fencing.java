@@ -1,0 +1,58 @@
+package io.tamada.pg.server;
+
+import io.tamada.ha.time.Deadline;
+import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.os.OsProcess;
+import java.time.Duration;
+
+/// Stops the server at once, whatever a task is doing. It asks no executor, and writes no journal.
+public final class Fencing {
+
+    private static final System.Logger LOG = System.getLogger(Fencing.class.getName());
+    private static final Duration FENCE_TIMEOUT = Duration.ofMillis(400);
+
+    private final Postmaster postmaster;
+    private final Fences fences;
+    private final ServerRun run;
+    private final ServerRole role;
+    private final RoleCallbacks callbacks;
+
+    public Fencing(
+            Postmaster postmaster,
+            Fences fences,
+            ServerRun run,
+            ServerRole role,
+            RoleCallbacks callbacks) {
+        this.postmaster = postmaster;
+        this.fences = fences;
+        this.run = run;
+        this.role = role;
+        this.callbacks = callbacks;
+    }
+
+    /// See [io.tamada.ha.port.PostgresControl#fence].
+    public boolean fence(Deadline by) {
+        fences.fence();
+        OsProcess running = postmaster.process();
+        if (running != null) {
+            run.stops(running);
+        }
+        Duration remaining = by.remaining();
+        boolean certain =
+                postmaster.fence(
+                        remaining.compareTo(FENCE_TIMEOUT) < 0 ? remaining : FENCE_TIMEOUT);
+        LOG.log(
+                System.Logger.Level.WARNING,
+                certain
+                        ? "Fenced PostgreSQL: no server process is running"
+                        : "Could not confirm that PostgreSQL is fenced: server processes may "
+                                + "still be running");
+        if (running != null && callbacks.knowServer()) {
+            // The callback must remove client routing to this host, especially if a process
+            // survived.
+            callbacks.stopped(role.current());
+            role.stopped();
+        }
+        return certain;
+    }
+}
