@@ -31,6 +31,8 @@ module io.tamada.pg {
     // The simulator runs their pure verdicts. The doctor asks where diverged WAL can be saved.
     exports io.tamada.pg.action to
             io.tamada.simulator;
+    exports io.tamada.pg.archive to
+            io.tamada.simulator;
     exports io.tamada.pg.replication to
             io.tamada.simulator;
     exports io.tamada.pg.task to

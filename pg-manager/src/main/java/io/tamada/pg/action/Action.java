@@ -24,10 +24,6 @@ public enum Action {
             InPause.ALLOWED,
             "move files of unknown origin aside",
             "they are in the way of a requested clone"),
-    ERASE_ABANDONED_WAL(
-            InPause.ALLOWED,
-            "erase abandoned WAL",
-            "a rewind has left segments that go on past the fork point"),
     DELETE_COPIED_SLOTS(
             InPause.ALLOWED,
             "delete slots",
@@ -38,6 +34,22 @@ public enum Action {
             "no client saw its commits acknowledged, and newer WAL needs the room"),
 
     // The archive.
+    GIVE_UP_RESTORE(
+            InPause.ALLOWED,
+            "kill restore_command",
+            "a slow archive keeps a standby from its own WAL or its stream; in a pause, only while its upstream accepts connections"),
+    PROMOTE_WITHOUT_ARCHIVE(
+            InPause.ALLOWED,
+            "kill restore_command to finish the promotion",
+            "the archive delivers no WAL, and has no more than the failover may lose"),
+    DISCARD_UNAUTHORIZED_WAL(
+            InPause.ALLOWED,
+            "leave WAL out of the archive",
+            "it was written after a promotion without the lease, and the data is about to be replaced"),
+    ERASE_ABANDONED_WAL(
+            InPause.ALLOWED,
+            "erase abandoned WAL",
+            "a rewind has left segments that go on past the fork point"),
 
     // Replication.
     DROP_SLOT(

@@ -6,6 +6,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.ControlFile;
@@ -35,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// Everything that the agent does with the WAL archive. Thread-safe.
 public final class Archive implements AutoCloseable {
 
-    private final DataDirectory data;
     private final ControlFile control;
     private final OrderedSettings ordered;
     private final ArchiveCommands commands;
@@ -45,7 +45,10 @@ public final class Archive implements AutoCloseable {
     private final ArchiveCheck check;
     private final ArchiveSupply supply;
     private final ArchiveRequests requests;
-    private final PromotionArchive promotions;
+    private final RestoreScript script;
+    private final IncompleteSegments incomplete;
+    private final TimeSource time;
+    private volatile ArchiveNeed need = ArchiveNeed.UNKNOWN;
 
     /// A task that removes the contents of the WAL directory.
     @FunctionalInterface
@@ -67,20 +70,29 @@ public final class Archive implements AutoCloseable {
             OrderedSettings ordered,
             ServerRole role,
             Actions actions) {
-        this.data = data;
+        time = background.time();
         this.control = control;
         this.ordered = ordered;
         commands = new ArchiveCommands(settings, data, files, programs, runner, null);
-        history = new ArchivedHistory(data, control, commands);
+        history = new ArchivedHistory(background, data, control, commands);
         unmarked = new UnmarkedSegments(settings, data, control, commands);
-        delivery = new Delivery(background, settings, data, control, postmaster, commands, ordered);
+        delivery =
+                new Delivery(
+                        background,
+                        settings,
+                        data,
+                        control,
+                        postmaster,
+                        commands,
+                        ordered,
+                        actions);
         check = new ArchiveCheck(background, settings, data, commands);
         supply = new ArchiveSupply(background, data, commands);
+        script = new RestoreScript(data, postmaster, actions);
         requests =
                 new ArchiveRequests(
-                        background, settings, data, postmaster, commands, logins, ordered, role);
-        promotions =
-                new PromotionArchive(background, data, postmaster, commands, history, requests);
+                        background, settings, data, script, commands, logins, ordered, role);
+        incomplete = new IncompleteSegments(data);
     }
 
     // Each cycle. These return immediately.
@@ -91,7 +103,7 @@ public final class Archive implements AutoCloseable {
     /// @param seen the same, with what its files add
     public void observe(LocalPostgres asked, LocalPostgres seen, @Nullable TimelineHistory own) {
         supply.update(asked);
-        promotions.update(seen);
+        history.update(seen);
         check.update(seen, own, ordered.cluster());
     }
 
@@ -139,16 +151,18 @@ public final class Archive implements AutoCloseable {
         requests.follows();
     }
 
-    public void expect(ArchiveNeed need) {
-        promotions.expect(need);
+    public void expect(ArchiveNeed next) {
+        need = next;
     }
 
-    public PromotionArchive.Wait beginPromotion(ClosedStandby standby) {
-        return promotions.begin(standby);
+    public PromotionWait beginPromotion(ClosedStandby standby) {
+        boolean reads = !commands.restoreCommand().isBlank();
+        history.refresh();
+        return new PromotionWait(time, standby, requests, script, history, incomplete, reads, need);
     }
 
     public void afterPromotion() {
-        new IncompleteSegments(data).afterPromotion();
+        incomplete.afterPromotion();
     }
 
     // Stops, and the replacement of the data.

@@ -1,12 +1,17 @@
 package io.tamada.pg.archive;
 
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.Job;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,18 +20,89 @@ import java.time.Duration;
 import java.util.List;
 
 /// Exchanges timeline history files with the archive.
+///
+/// A promotion may have to go on without the archive, so a standby asks beforehand which timeline
+/// numbers are taken.
 final class ArchivedHistory {
+
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
 
     private final DataDirectory data;
     private final ControlFile control;
     private final ArchiveCommands commands;
     private final HistoryFiles local;
+    private final TimeSource time;
+    private final Job job;
 
-    ArchivedHistory(DataDirectory data, ControlFile control, ArchiveCommands commands) {
+    /// The standby's; 0 if it is unknown.
+    private volatile int own;
+
+    /// The highest timeline that the archive is known to have; 0 if none is later than the
+    /// standby's.
+    private volatile int taken;
+
+    private volatile Duration latency = Duration.ZERO;
+
+    ArchivedHistory(
+            Background background,
+            DataDirectory data,
+            ControlFile control,
+            ArchiveCommands commands) {
         this.data = data;
         this.control = control;
         this.commands = commands;
         local = new HistoryFiles(data);
+        time = background.time();
+        job = background.job("archive-timelines");
+    }
+
+    /// Returns immediately.
+    void update(LocalPostgres seen) {
+        Timeline timeline = seen.timeline();
+        if (seen instanceof LocalPostgres.Standby && timeline != null) {
+            own = timeline.value();
+            job.poll(INTERVAL, this::askForTaken);
+        }
+    }
+
+    /// Asks again at once. Returns immediately.
+    void refresh() {
+        if (own > 0) {
+            job.request(this::askForTaken);
+        }
+    }
+
+    private void askForTaken() throws IOException, InterruptedException {
+        String command = commands.restoreCommand();
+        for (int next = local.newest(own) + 1; !command.isBlank(); next++) {
+            long asked = time.nanos();
+            CommandResult answer =
+                    ArchiveCommands.tryRestore(
+                            data, command, HistoryFiles.name(next), ArchivePlan.LONG);
+            latency =
+                    answer.isInconclusive()
+                            ? Duration.ZERO
+                            : Duration.ofNanos(time.nanos() - asked);
+            if (!answer.succeeded()) {
+                taken = answer.isInconclusive() ? taken : Math.min(taken, next - 1);
+                return;
+            }
+            taken = Math.max(taken, next);
+        }
+    }
+
+    /// Returns how long the archive took for its last answer; zero if it gave none.
+    Duration latency() {
+        return latency;
+    }
+
+    /// Makes the next promotion pass over the numbers that the archive is known to have.
+    void passOverTaken() throws IOException {
+        for (int number = own + 1; own > 0 && number <= taken; number++) {
+            if (!local.exists(number)) {
+                local.writePlaceholder(number);
+            }
+        }
     }
 
     /// Copies a history file from the archive.

@@ -49,18 +49,22 @@ final class Backlog {
 
     /// Gives up the files of a promotion without the lease, when its data is replaced. The cluster
     /// may use that timeline number for other WAL.
-    void dropUnauthorized() throws IOException {
+    List<String> dropUnauthorized() throws IOException {
         TimelineOrigin origin = OriginFile.read(data);
         if (origin == null || origin.authorized()) {
-            return;
+            return List.of();
         }
-        for (String name : waiting()) {
-            if (WalQueue.timeline(name) == origin.promotion().timeline().value()
-                    || name.endsWith(".partial")) {
-                wal.markDone(name);
-            }
+        int timeline = origin.promotion().timeline().value();
+        List<String> dropped =
+                waiting().stream()
+                        .filter(name ->
+                                WalQueue.timeline(name) == timeline || name.endsWith(".partial"))
+                        .toList();
+        for (String name : dropped) {
+            wal.markDone(name);
         }
         prune();
+        return dropped;
     }
 
     /// Whether the server must keep its WAL for the listed files.

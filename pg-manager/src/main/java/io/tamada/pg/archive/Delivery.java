@@ -6,10 +6,15 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.action.Action;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.archive.ArchivePlan.Answer;
+import io.tamada.pg.archive.ArchivePlan.Course;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
@@ -37,10 +42,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Archives the [Backlog] and the [Spool] in the background, and reports them until that is done.
-///
-/// A file is delivered only when the server runs on a later timeline. Until then this member may be
-/// promoted again and archive the file itself, or its timeline may turn out not to be the
-/// cluster's. See [DeliveryOrder].
 final class Delivery implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Delivery.class.getName());
@@ -59,16 +60,13 @@ final class Delivery implements AutoCloseable {
     /// waits for, gives up only on one that hangs.
     private static final Duration ROUND_COMMAND_TIMEOUT = Duration.ofHours(1);
 
-    /// The archive may refuse one file and take the next. After this many segments it is taken to
-    /// be down.
-    private static final int FAILURES_MAX = 3;
-
     private final Supplier<ServerSettings> settings;
     private final DataDirectory data;
     private final ControlFile control;
     private final Postmaster postmaster;
     private final ArchiveCommands commands;
     private final OrderedSettings ordered;
+    private final Actions actions;
     private final TimeSource time;
     private final UnmarkedSegments unmarked;
 
@@ -82,8 +80,10 @@ final class Delivery implements AutoCloseable {
     private volatile @Nullable Report report;
     private volatile boolean closed;
 
-    /// The files of lower timelines may be delivered.
-    private volatile int deliverableBelow;
+    /// The timeline on which the server last ran; 0 if it is unknown.
+    private volatile int lastTimeline;
+
+    private volatile boolean handedOver;
 
     private record Report(List<Problem> problems, Deadline from) {}
 
@@ -94,7 +94,9 @@ final class Delivery implements AutoCloseable {
             ControlFile control,
             Postmaster postmaster,
             ArchiveCommands commands,
-            OrderedSettings ordered) {
+            OrderedSettings ordered,
+            Actions actions) {
+        this.actions = actions;
         this.settings = settings;
         this.data = data;
         this.control = control;
@@ -116,10 +118,11 @@ final class Delivery implements AutoCloseable {
     /// @param released called when the server no longer has to keep WAL for the backlog
     void update(LocalPostgres seen, Runnable released) {
         Timeline timeline = seen.running() == null ? null : seen.timeline();
-        if (timeline != null
-                && (seen instanceof LocalPostgres.Primary
-                        || deliverableBelow != Integer.MAX_VALUE)) {
-            deliverableBelow = timeline.value();
+        if (timeline != null) {
+            lastTimeline = timeline.value();
+            if (seen instanceof LocalPostgres.Primary) {
+                handedOver = false;
+            }
         }
         Report waiting = report;
         if (waiting != null
@@ -162,7 +165,6 @@ final class Delivery implements AutoCloseable {
     private void round(LocalPostgres seen, Spool spool, Runnable released)
             throws IOException, InterruptedException {
         Backlog backlog = backlog();
-        ArchiveCommands own = commands.with(runner, ROUND_COMMAND_TIMEOUT);
         boolean listed = Files.exists(backlog.file());
         boolean active = listed || report != null;
         boolean runs = seen.running() != null;
@@ -174,52 +176,39 @@ final class Delivery implements AutoCloseable {
         }
         dropOutdatedHistory(backlog.wal, spool);
         Timeline timeline = runs ? seen.timeline() : null;
-        DeliveryOrder order = order(timeline == null ? deliverableBelow : timeline.value());
+        Course course =
+                DeliveryRound.course(
+                        data, timeline == null ? lastTimeline : timeline.value(), false);
         if (report == null) {
-            publish(problems(backlog, spool, order, null), false);
+            publish(problems(backlog, spool, course, null), false);
         }
         String error = null;
         if (timeline != null) {
-            for (String name : spool.queue.waiting()) {
-                if (order.isSuperseded(spool.queue, name)) {
-                    spool.remove(name);
-                }
-            }
             BooleanSupplier ends =
                     () -> closed || turn.hasQueuedThreads() || (listed && !data.hasStandbySignal());
-            error =
-                    deliver(
-                            own,
-                            spool.queue,
-                            order.due(spool.queue, spool.queue.waiting()),
-                            spool::remove,
-                            ends);
+            var round =
+                    new DeliveryRound(
+                            commands.with(runner, ROUND_COMMAND_TIMEOUT), course, inquiry(), ends);
+            round.deliver(spool.queue, spool.queue.waiting(), spool::remove);
             // With `always`, the standby's own archiver does it.
             if (listed && !commands.isAlways()) {
-                String failed =
-                        deliver(
-                                own,
-                                backlog.wal,
-                                order.due(backlog.wal, backlog.waiting()),
-                                backlog.wal::markDone,
-                                ends);
-                error = failed != null ? failed : error;
+                round.deliver(backlog.wal, backlog.waiting(), backlog.wal::markDone);
             }
+            error = round.error();
             if (listed) {
                 backlog.prune();
             }
         }
-        List<Problem> found = problems(backlog, spool, order, error);
+        List<Problem> found = problems(backlog, spool, course, error);
         publish(found, error != null);
         if (active && !backlog.needsWal()) {
             released.run();
         }
     }
 
-    private DeliveryOrder order(int timeline) {
-        String command = RecoverySettings.restoreCommand(settings.get(), ordered.cluster());
-        return DeliveryOrder.on(
-                data, timeline, command.isBlank() ? null : name -> commands.ask(command, name));
+    private DeliveryRound.Inquiry inquiry() {
+        return DeliveryRound.inquiry(
+                data, commands, RecoverySettings.restoreCommand(settings.get(), ordered.cluster()));
     }
 
     private Backlog backlog() {
@@ -254,43 +243,14 @@ final class Delivery implements AutoCloseable {
         }
     }
 
-    private interface Receipt {
-        void archived(String name) throws IOException;
-    }
-
-    /// @param ends is asked between two files, and does not stop a command
-    /// @return the first error; null if there was none
-    private static @Nullable String deliver(
-            ArchiveCommands commands,
-            WalQueue queue,
-            List<String> names,
-            Receipt receipt,
-            BooleanSupplier ends)
-            throws IOException, InterruptedException {
-        String command = names.isEmpty() ? "" : commands.command();
-        String first = null;
-        int failures = 0;
-        for (String name : names) {
-            if (failures == FAILURES_MAX || ends.getAsBoolean()) {
-                break;
-            }
-            String error = commands.archive(command, queue.file(name));
-            if (error == null) {
-                receipt.archived(name);
-            } else {
-                first = first == null ? error : first;
-                failures += WalQueue.isHistory(name) ? 0 : 1;
-            }
-        }
-        return first;
-    }
-
-    private static List<Problem> problems(
-            Backlog backlog, Spool spool, DeliveryOrder order, @Nullable String error)
+    private List<Problem> problems(
+            Backlog backlog, Spool spool, Course course, @Nullable String error)
             throws IOException {
         List<Problem> found = new ArrayList<>();
-        waiting(backlog.wal, missed(backlog.waiting(), order), error).ifPresent(found::add);
-        waiting(spool.queue, missed(spool.queue.waiting(), order), error).ifPresent(found::add);
+        waiting(backlog.wal, DeliveryRound.missed(data, course, backlog.waiting()), error)
+                .ifPresent(found::add);
+        waiting(spool.queue, DeliveryRound.missed(data, course, spool.queue.waiting()), error)
+                .ifPresent(found::add);
         List<String> lost = backlog.lost();
         if (!lost.isEmpty()) {
             found.add(
@@ -300,10 +260,6 @@ final class Delivery implements AutoCloseable {
                             "take a new base backup, then delete " + backlog.file()));
         }
         return found;
-    }
-
-    private static List<String> missed(List<String> waiting, DeliveryOrder order) {
-        return waiting.stream().filter(name -> !order.waitsForItsTurn(name)).toList();
     }
 
     private static Optional<Problem> waiting(
@@ -368,33 +324,39 @@ final class Delivery implements AutoCloseable {
         String error = null;
         try {
             record();
-            backlog.dropUnauthorized();
+            var _ =
+                    actions.perform(
+                            Action.DISCARD_UNAUTHORIZED_WAL,
+                            "the cluster may use that timeline number for other WAL",
+                            backlog::dropUnauthorized);
             if (backlog.waiting().isEmpty() || commands.isOff()) {
                 return null;
             }
             if (ofCluster && source != null) {
-                var order =
-                        new DeliveryOrder(data, source.timeline().value(), source.history(), null);
-                var _ =
-                        deliver(
+                // Whatever needs an answer from the archive can wait in the spool.
+                var course =
+                        new Course(
+                                source.timeline().value(),
+                                source.history(),
+                                data.segmentSize(),
+                                false);
+                new DeliveryRound(
                                 commands,
-                                backlog.wal,
-                                backlog.waiting().stream().filter(order::isShared).toList(),
-                                backlog.wal::markDone,
-                                Deadline.after(time, GRACE)::hasPassed);
+                                course,
+                                _ -> Answer.TIMED_OUT,
+                                Deadline.after(time, GRACE)::hasPassed)
+                        .deliver(backlog.wal, backlog.waiting(), backlog.wal::markDone);
             }
 
             try {
                 spool(backlog);
             } catch (IOException e) {
                 if (ofCluster) {
-                    error =
-                            deliver(
-                                    commands,
-                                    backlog.wal,
-                                    backlog.waiting(),
-                                    backlog.wal::markDone,
-                                    () -> closed);
+                    // The last way to keep this WAL, so no file waits for another.
+                    var any = new Course(Integer.MAX_VALUE, TimelineHistory.EMPTY, 0, false);
+                    var round = new DeliveryRound(commands, any, _ -> Answer.MISSING, () -> closed);
+                    round.deliver(backlog.wal, backlog.waiting(), backlog.wal::markDone);
+                    error = round.error();
                 }
                 if (!backlog.waiting().isEmpty()) {
                     throw e;
@@ -425,13 +387,13 @@ final class Delivery implements AutoCloseable {
     /// Counts the files in the spool that a restore of the cluster's history needs.
     static int missedInSpool(DataDirectory data, ControlFile control)
             throws IOException, InterruptedException {
-        DeliveryOrder order = DeliveryOrder.on(data, new HistoryFiles(data).newestWithWal(), null);
-        return missed(Spool.of(data, control).queue.waiting(), order).size();
+        Course course = DeliveryRound.course(data, new HistoryFiles(data).newestWithWal(), false);
+        return DeliveryRound.missed(data, course, Spool.of(data, control).queue.waiting()).size();
     }
 
     /// The server has shut down for a switchover, and may have left WAL to the agent.
     void handedOver() {
-        deliverableBelow = Integer.MAX_VALUE;
+        handedOver = true;
     }
 
     /// Archives what is left when the agent stops, because this host may never return.
@@ -441,14 +403,13 @@ final class Delivery implements AutoCloseable {
         takeTurn();
         try {
             Backlog backlog = backlog();
-            if (deliverableBelow == Integer.MAX_VALUE) {
+            if (handedOver) {
                 record();
             }
             Spool spool =
                     Files.exists(Spool.root(data)) && data.hasData()
                             ? Spool.of(data, control)
                             : null;
-            ArchiveCommands own = commands.with(runner, null);
             if ((backlog.waiting().isEmpty() && (spool == null || spool.size() == 0))
                     || commands.isOff()) {
                 return null;
@@ -457,33 +418,26 @@ final class Delivery implements AutoCloseable {
             LOG.log(
                     System.Logger.Level.INFO,
                     "Archiving the WAL that is left from before a change of roles");
-            DeliveryOrder order = order(deliverableBelow);
-            String error = null;
+            Course course =
+                    DeliveryRound.course(
+                            data,
+                            handedOver ? new HistoryFiles(data).newestWithWal() : lastTimeline,
+                            handedOver);
+            var round =
+                    new DeliveryRound(commands.with(runner, null), course, inquiry(), () -> false);
             List<String> left = new ArrayList<>();
             if (spool != null) {
                 dropOutdatedHistory(backlog.wal, spool);
-                error =
-                        deliver(
-                                own,
-                                spool.queue,
-                                order.due(spool.queue, spool.queue.waiting()),
-                                spool::remove,
-                                () -> false);
-                left.addAll(missed(spool.queue.waiting(), order));
+                round.deliver(spool.queue, spool.queue.waiting(), spool::remove);
+                left.addAll(DeliveryRound.missed(data, course, spool.queue.waiting()));
             }
             // With `always`, a server that keeps running does it.
             if (postmaster.find() == null || !commands.isAlways()) {
-                String failed =
-                        deliver(
-                                own,
-                                backlog.wal,
-                                order.due(backlog.wal, backlog.waiting()),
-                                backlog.wal::markDone,
-                                () -> false);
-                error = failed != null ? failed : error;
+                round.deliver(backlog.wal, backlog.waiting(), backlog.wal::markDone);
                 backlog.prune();
-                left.addAll(missed(backlog.waiting(), order));
+                left.addAll(DeliveryRound.missed(data, course, backlog.waiting()));
             }
+            String error = round.error();
             return left.isEmpty()
                     ? null
                     : "%d files from %s on are not archived: %s"

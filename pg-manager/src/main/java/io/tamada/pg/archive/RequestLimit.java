@@ -1,16 +1,15 @@
 package io.tamada.pg.archive;
 
+import io.tamada.pg.archive.ArchivePlan.Request;
+import io.tamada.pg.archive.ArchivePlan.Step;
 import io.tamada.pg.format.WalQueue;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which of a standby's requests to the archive are given up. It has no effects, and is
-/// told the time.
-///
-/// PostgreSQL takes a request that is given up for a file that is not archived. So nothing is given
-/// up before the standby has waited for [#FIRST]:
+/// The part of the [ArchivePlan] that times a standby's requests. Nothing is given up before the
+/// standby has waited for [#FIRST]:
 ///
 /// - After a request that took too long, the standby's own WAL and its stream get a *turn*, in
 ///   which it waits for no request. The time allowed then doubles, so that a slow archive still
@@ -50,9 +49,6 @@ final class RequestLimit {
         /// It may draw a conclusion that cannot be undone, such as the end of its recovery.
         NEEDS_ANSWER
     }
-
-    /// @param process identifies one run of the command
-    record Request(long process, String file, Need need) {}
 
     private final Set<String> givenUpInTurn = new HashSet<>();
     private long factor = 1;
@@ -95,52 +91,66 @@ final class RequestLimit {
     }
 
     /// Called repeatedly while the request runs.
-    boolean givesUp(Request request, long nowNanos) {
+    Step next(Request request, Need need, long nowNanos) {
         if (running == null || running.process() != request.process()) {
             sinceNanos = nowNanos;
             runningIsGivenUp = false;
-        } else if (request.need() == Need.HAS_FILE) {
+        } else if (need == Need.HAS_FILE) {
             waitedForCopiesNanos += nowNanos - seenNanos;
         }
         running = request;
         seenNanos = nowNanos;
-        boolean history = WalQueue.isHistory(request.file());
-        runningIsGivenUp =
-                request.need() != Need.NEEDS_ANSWER
-                        && (runningIsGivenUp
-                                || givesUpCopy(request)
-                                || givesUpForTurn(request, nowNanos)
-                                || (!history && hasMissedHistory(nowNanos)));
-        if (history) {
+        Step step =
+                need == Need.NEEDS_ANSWER
+                        ? new Step.Wait()
+                        : decide(request.file(), need, nowNanos);
+        runningIsGivenUp = step instanceof Step.GiveUp;
+        if (WalQueue.isHistory(request.file())) {
             missedHistory = runningIsGivenUp;
         }
-        return runningIsGivenUp;
+        return step;
+    }
+
+    private Step decide(String file, Need need, long nowNanos) {
+        if (runningIsGivenUp) {
+            return new Step.GiveUp("the request is still running", false);
+        }
+        boolean isFirstCopy = lastCopyGivenUp.isEmpty();
+        if (need == Need.HAS_FILE && givesUpCopy(file)) {
+            return new Step.GiveUp(
+                    "the standby waits for copies of segments that it has", isFirstCopy);
+        }
+        boolean wasTurn = isTurn(nowNanos);
+        if (need != Need.HAS_NOTHING && givesUpForTurn(file, need, nowNanos)) {
+            return new Step.GiveUp(
+                    "the archive has not answered for %d ms, and the standby may get further without it"
+                            .formatted(Duration.ofNanos(nowNanos - sinceNanos).toMillis()),
+                    !wasTurn);
+        }
+        return !WalQueue.isHistory(file) && hasMissedHistory(nowNanos)
+                ? new Step.GiveUp("the standby has missed a history file", false)
+                : new Step.Wait();
     }
 
     /// A standby asks for a segment again if it could not read its own, and then needs the copy.
-    private boolean givesUpCopy(Request request) {
-        if (request.need() != Need.HAS_FILE
-                || !hasWaitedForCopies()
-                || request.file().compareTo(lastCopyGivenUp) <= 0) {
+    private boolean givesUpCopy(String file) {
+        if (!hasWaitedForCopies() || file.compareTo(lastCopyGivenUp) <= 0) {
             return false;
         }
-        lastCopyGivenUp = request.file();
+        lastCopyGivenUp = file;
         return true;
     }
 
-    private boolean givesUpForTurn(Request request, long nowNanos) {
-        if (request.need() == Need.HAS_NOTHING) {
-            return false;
-        }
+    private boolean givesUpForTurn(String file, Need need, long nowNanos) {
         if (!isTurn(nowNanos)) {
             givenUpInTurn.clear();
-            Duration first = request.need() == Need.HAS_OWN_WAL ? FIRST_ALONE : FIRST;
+            Duration first = need == Need.HAS_OWN_WAL ? FIRST_ALONE : FIRST;
             if (nowNanos - sinceNanos < first.toNanos() * factor) {
                 return false;
             }
             factor *= 2;
         }
-        if (givenUpInTurn.add(request.file())) {
+        if (givenUpInTurn.add(file)) {
             turnEndNanos = nowNanos + TURN.toNanos();
         }
         return true;

@@ -9,7 +9,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.Archive;
-import io.tamada.pg.archive.PromotionArchive;
+import io.tamada.pg.archive.PromotionWait;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hooks.TaskScripts;
@@ -99,7 +99,7 @@ public final class Promotion {
             return new TaskResult.Failed(failure + ": not promoted", false);
         }
 
-        try (PromotionArchive.Wait wait = archive.beginPromotion(closed)) {
+        try (PromotionWait wait = archive.beginPromotion(closed)) {
             if (!inRecovery()) {
                 return promoted();
             }
@@ -138,7 +138,7 @@ public final class Promotion {
     ///
     /// @return false if that restart has failed
     private boolean joinOrLeaveOut(
-            List<Timeline> later, PromotionArchive.Wait wait, Restart restart)
+            List<Timeline> later, PromotionWait wait, Restart restart)
             throws SQLException, InterruptedException {
         try {
             while (target.pinForPromotion(later)) {
@@ -187,7 +187,7 @@ public final class Promotion {
 
     /// A promote request cannot be withdrawn. If the task is cancelled, the server is stopped
     /// before it accepts writes.
-    private TaskResult awaitWritable(PromotionArchive.Wait wait, Duration timeout)
+    private TaskResult awaitWritable(PromotionWait wait, Duration timeout)
             throws IOException, SQLException, InterruptedException {
         boolean wanted = false;
         try {

@@ -114,15 +114,6 @@ public final class HistoryFiles {
                         .orElse(null);
     }
 
-    /// Makes the next promotion pass over the numbers after `own` that the archive has.
-    public void take(int own, int highest) throws IOException {
-        for (int number = own + 1; own > 0 && number <= highest; number++) {
-            if (!exists(number)) {
-                writePlaceholder(number);
-            }
-        }
-    }
-
     public void writePlaceholder(int timeline) throws IOException {
         DurableFiles.write(file(timeline), PLACEHOLDER, DurableFiles.permissionsIn(data.root()));
     }

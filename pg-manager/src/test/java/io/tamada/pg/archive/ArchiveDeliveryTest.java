@@ -455,6 +455,30 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
+    void anEarlierSwitchoverDoesNotReleaseAbandonedWalWhenTheAgentStops() throws Exception {
+        Files.createDirectory(archive());
+        TestServer one = archiving("one");
+        TestServer two = archiving("two");
+        one.bootstrap(two);
+        promote(two);
+        String abandoned =
+                "00000001" + two.sql("SELECT pg_walfile_name(pg_current_wal_lsn())").substring(8);
+        String shared = "000000010000000000000000";
+        var site = two.site();
+        for (String name : List.of(abandoned, shared)) {
+            Spool.of(site.data, site.control).add(List.of(Files.createFile(folder.resolve(name))));
+        }
+
+        try (Archive archive = TestArchive.of(two, new ManualTime())) {
+            archive.handedOver();
+            assertThat(archive.finish()).isNull();
+        }
+
+        assertThat(archive().resolve(shared)).exists();
+        assertThat(archive().resolve(abandoned)).doesNotExist();
+    }
+
+    @Test
     void savedWalRaisesAnAlarmOnlyIfItsMemberFailsToRejoin()
             throws IOException, InterruptedException {
         TestServer one = archiving("one");

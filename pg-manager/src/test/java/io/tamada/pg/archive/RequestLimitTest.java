@@ -22,9 +22,11 @@ class RequestLimitTest {
 
     /// Returns how long the standby waits for a request that the archive answers after `millis`.
     private long waits(String file, Need need, long millis) {
-        RequestLimit.Request request = new RequestLimit.Request(++process, file, need);
+        var request = new ArchivePlan.Request(++process, file, false, false);
         long waited = 0;
-        while (waited < millis && !limit.givesUp(request, Duration.ofMillis(nowMillis).toNanos())) {
+        while (waited < millis
+                && limit.next(request, need, Duration.ofMillis(nowMillis).toNanos())
+                        instanceof ArchivePlan.Step.Wait) {
             waited += STEP_MILLIS;
             nowMillis += STEP_MILLIS;
         }

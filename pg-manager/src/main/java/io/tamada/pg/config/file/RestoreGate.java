@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// The script through which a standby runs its `restore_command`, and the setting that calls it.
 ///
@@ -23,7 +22,7 @@ public final class RestoreGate {
 
     public static final String SETTING = "restore_command";
 
-    private static final String SCRIPT = SideFile.RESTORE_SCRIPT.fileName();
+    public static final String SCRIPT = SideFile.RESTORE_SCRIPT.fileName();
 
     /// The working directory of `pg_rewind` may hold other users' files, hence `-O`.
     private static final String CALL =
@@ -38,9 +37,6 @@ public final class RestoreGate {
                             + Pattern.quote(SCRIPT)
                             + "' %f %p '(.*)'",
                     Pattern.DOTALL);
-
-    private static final Pattern RUNNING =
-            Pattern.compile("/bin/sh (?:/.*?/)?" + Pattern.quote(SCRIPT) + " (\\S+) ");
 
     // What interrupts the single quotes around the command.
     private static final String QUOTE = "'\\''";
@@ -132,13 +128,6 @@ public final class RestoreGate {
                 && !(managed && data.version().atLeast(140_000) && !wrap(setting).equals(setting));
     }
 
-    /// Returns the name of the file that a process with this command line asks for; null if the
-    /// process is not the script.
-    public static @Nullable String requestedBy(String commandLine) {
-        Matcher running = RUNNING.matcher(commandLine);
-        return running.lookingAt() ? running.group(1) : null;
-    }
-
     /// Writes the script, unless it is up to date.
     public void install() throws IOException {
         try (InputStream in = RestoreGate.class.getResourceAsStream("restore-gate.sh")) {
@@ -154,11 +143,5 @@ public final class RestoreGate {
         if (Files.exists(data.file(SCRIPT))) {
             install();
         }
-    }
-
-    /// Tells the running script that its children are about to be killed on purpose. The exit
-    /// status of a killed program would otherwise stop the server.
-    public void announceKill() throws IOException {
-        Files.deleteIfExists(SideFile.RESTORE_STATE.of(data.root(), "open"));
     }
 }

@@ -1,0 +1,135 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.pg.archive.ArchivePlan.Answer;
+import io.tamada.pg.archive.ArchivePlan.Course;
+import io.tamada.pg.archive.ArchivePlan.Fate;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.WalQueue;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.timeline.HistoryFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// One pass over the files that wait for the archive, which does what the [ArchivePlan] says.
+final class DeliveryRound {
+
+    /// The archive may refuse one file and take the next. After this many segments it is taken to
+    /// be down.
+    private static final int FAILURES_MAX = 3;
+
+    /// Takes a file off its queue.
+    interface Receipt {
+        void settle(String name) throws IOException;
+    }
+
+    /// Gives the plan its answers.
+    interface Inquiry {
+        Answer ask(String name) throws IOException, InterruptedException;
+    }
+
+    private final ArchiveCommands commands;
+    private final Course course;
+    private final Inquiry inquiry;
+    private final BooleanSupplier ends;
+    private final Map<String, Answer> answers = new HashMap<>();
+    private @Nullable String error;
+
+    /// @param ends is asked between two files, and does not stop a command
+    DeliveryRound(ArchiveCommands commands, Course course, Inquiry inquiry, BooleanSupplier ends) {
+        this.commands = commands;
+        this.course = course;
+        this.inquiry = inquiry;
+        this.ends = ends;
+    }
+
+    /// Returns the course by the local history of a timeline.
+    static Course course(DataDirectory data, int timeline, boolean handedOver) {
+        TimelineHistory history = timeline == 0 ? null : data.history(Timeline.of(timeline));
+        return new Course(
+                timeline,
+                history == null ? TimelineHistory.EMPTY : history,
+                data.segmentSize(),
+                handedOver);
+    }
+
+    /// Without `restore_command`, a segment counts as archived when this server has removed it.
+    static Inquiry inquiry(DataDirectory data, ArchiveCommands commands, String restoreCommand) {
+        return name -> {
+            if (restoreCommand.isBlank()) {
+                return WalQueue.isHistory(name) || isLocal(data, name)
+                        ? Answer.MISSING
+                        : Answer.ARCHIVED;
+            }
+            CommandResult result = commands.ask(restoreCommand, name);
+            if (result.exitCode() == CommandResult.TIMED_OUT) {
+                return Answer.TIMED_OUT;
+            }
+            return result.succeeded() ? Answer.ARCHIVED : Answer.MISSING;
+        };
+    }
+
+    /// Returns the files among these that a restore of the cluster's history needs: not those that
+    /// only wait for a segment which the cluster is still using.
+    static List<String> missed(DataDirectory data, Course course, List<String> waiting) {
+        return waiting.stream()
+                .filter(name -> {
+                    String replacement = ArchivePlan.replacement(name, course);
+                    return replacement == null || !isLocal(data, replacement);
+                })
+                .toList();
+    }
+
+    private static boolean isLocal(DataDirectory data, String name) {
+        return Files.exists(data.walDirectory().resolve(name));
+    }
+
+    /// Returns the first failure of `archive_command`; null if there was none.
+    @Nullable String error() {
+        return error;
+    }
+
+    void deliver(WalQueue queue, List<String> names, Receipt receipt)
+            throws IOException, InterruptedException {
+        String command = null;
+        int failures = 0;
+        for (String name : names) {
+            if (failures == FAILURES_MAX || ends.getAsBoolean()) {
+                return;
+            }
+            Fate fate = fate(queue, name);
+            if (fate instanceof Fate.Discard) {
+                receipt.settle(name);
+            } else if (fate instanceof Fate.Deliver && !ends.getAsBoolean()) {
+                command = command == null ? commands.command() : command;
+                String failure = commands.archive(command, queue.file(name));
+                if (failure == null) {
+                    receipt.settle(name);
+                } else {
+                    error = error == null ? failure : error;
+                    failures += WalQueue.isHistory(name) ? 0 : 1;
+                }
+            }
+        }
+    }
+
+    private Fate fate(WalQueue queue, String name) throws IOException, InterruptedException {
+        boolean placeholder = WalQueue.isHistory(name) && !HistoryFiles.isReal(queue.file(name));
+        Fate fate = ArchivePlan.fate(name, placeholder, course, Answer.NOT_ASKED);
+        if (!(fate instanceof Fate.Ask(String other))) {
+            return fate;
+        }
+        Answer answer = answers.get(other);
+        if (answer == null) {
+            answer = inquiry.ask(other);
+            answers.put(other, answer);
+        }
+        return ArchivePlan.fate(name, placeholder, course, answer);
+    }
+}

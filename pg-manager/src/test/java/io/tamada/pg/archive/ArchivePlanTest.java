@@ -1,0 +1,222 @@
+package io.tamada.pg.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.PendingRestart;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.port.ArchiveNeed;
+import io.tamada.pg.archive.ArchivePlan.Answer;
+import io.tamada.pg.archive.ArchivePlan.Course;
+import io.tamada.pg.archive.ArchivePlan.Fate;
+import io.tamada.pg.archive.ArchivePlan.Request;
+import io.tamada.pg.archive.ArchivePlan.Standby;
+import io.tamada.pg.archive.ArchivePlan.Step;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ArchivePlanTest {
+
+    private static final long MILLI = 1_000_000;
+    private static final long FOREVER = 600_000;
+    private static final long SIZE = 16 << 20;
+    private static final String SEGMENT = "000000010000000000000005";
+    private static final Lsn REPLAYED = Lsn.of(100);
+
+    private final ArchivePlan plan = new ArchivePlan();
+
+    private static LocalPostgres standby(long received, long replayed, @Nullable String stream) {
+        var server =
+                new LocalPostgres.Server(
+                        new SystemId("7000000000000"),
+                        180_000,
+                        Instant.EPOCH,
+                        Timeline.of(1),
+                        true,
+                        PendingRestart.NONE,
+                        List.of(),
+                        Map.of());
+        return new LocalPostgres.Standby(
+                server, Lsn.of(received), Lsn.of(replayed), null, false, stream, null, null);
+    }
+
+    @ParameterizedTest(name = "{0}: {1} ms")
+    @CsvSource({
+        "upstream, 2000",
+        "upstream own-wal backup, 2000",
+        "own-wal, 10000",
+        "own-wal backup, 600000",
+        "nothing, 600000",
+        "copy, 2000",
+        "copy promoting, 2000",
+        "upstream promoting, 600000",
+        "upstream promoted-before, 2000",
+        "upstream told-to-promote, 600000",
+        "upstream indispensable, 600000",
+        "upstream paused alive, 2000",
+        "upstream paused, 600000",
+        "copy paused, 600000"
+    })
+    void aStandbyWaitsForASilentArchiveByWhatElseItHas(String situation, long millis) {
+        Set<String> is = Set.of(situation.split(" "));
+        var _ = plan.observe(standby(is.contains("own-wal") ? 0 : 100, 100, null));
+        if (is.contains("promoting") || is.contains("promoted-before")) {
+            var _ = plan.beginPromotion(ArchiveNeed.NONE, Duration.ZERO, 0);
+        }
+        if (is.contains("promoted-before")) {
+            plan.endPromotion();
+        }
+        var request = new Request(1, SEGMENT, is.contains("copy"), is.contains("indispensable"));
+        var standby =
+                new Standby(
+                        is.contains("paused"),
+                        is.contains("upstream"),
+                        is.contains("alive"),
+                        is.contains("backup"),
+                        is.contains("told-to-promote"));
+
+        assertThat(waited(now -> plan.next(request, standby, now))).isEqualTo(millis);
+    }
+
+    private static long waited(LongFunction<Step> step) {
+        long millis = 0;
+        while (millis < FOREVER && step.apply(millis * MILLI) instanceof Step.Wait) {
+            millis += 100;
+        }
+        return millis;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "100, 100, streaming, true, false",
+        "100, 100, , true, true",
+        "100, 100, , false, false",
+        "200, 100, , false, true",
+        "0, 100, , false, true"
+    })
+    void requestsAreWatchedOnlyIfTheyKeepTheStandbyFromSomething(
+            long received,
+            long replayed,
+            @Nullable String stream,
+            boolean hasUpstream,
+            boolean watched) {
+        plan.launched();
+        var _ = plan.observe(standby(received, replayed, stream));
+
+        assertThat(plan.watches(hasUpstream, 0)).isEqualTo(watched);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSeriesOfRequestsThatAreGivenUpIsReportedOnce(boolean hasCopies) {
+        var standby = new Standby(false, true, false, false, false);
+        List<Boolean> firsts = new ArrayList<>();
+        for (long now = 0; firsts.size() < 20; now += 100 * MILLI) {
+            String file = "%08X%016X".formatted(1, firsts.size());
+            if (plan.next(new Request(firsts.size(), file, hasCopies, false), standby, now)
+                    instanceof Step.GiveUp step) {
+                firsts.add(step.isFirst());
+            }
+        }
+
+        assertThat(firsts).startsWith(true).containsOnlyOnce(true);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NONE, 0, 1000",
+        "NONE, 800, 1600",
+        "NONE, 9000, 10000",
+        "LATEST_COMMITS, 0, 10000",
+        "UNKNOWN, 0, 600000"
+    })
+    void aPromotionWaitsForASilentArchiveByWhatItMayLose(
+            ArchiveNeed need, long latency, long millis) {
+        var promotion = plan.beginPromotion(need, Duration.ofMillis(latency), -FOREVER * MILLI);
+        promotion.ordered(REPLAYED, 0);
+
+        assertThat(waited(now -> promotion.next(REPLAYED, now))).isEqualTo(millis);
+    }
+
+    @Test
+    void aPromotionWaitsWhileTheArchiveDeliversAndThenGivesUpEveryRequest() {
+        var promotion = plan.beginPromotion(ArchiveNeed.LATEST_COMMITS, Duration.ZERO, 0);
+        promotion.ordered(REPLAYED, 0);
+
+        assertThat(waited(now -> promotion.next(Lsn.of(Math.min(now, 60_000 * MILLI)), now)))
+                .isEqualTo(70_000);
+        assertThat(promotion.hasGivenUp()).isTrue();
+        assertThat(promotion.next(Lsn.ZERO, 70_001 * MILLI)).isInstanceOf(Step.GiveUp.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NONE, 0, 0, false",
+        "LATEST_COMMITS, 0, 1999, true",
+        "LATEST_COMMITS, 0, 2000, false",
+        "UNKNOWN, 1000, 9999, true",
+        "UNKNOWN, 1000, 10000, false"
+    })
+    void aLaterTimelineIsAwaitedForOneRoundOfRequests(
+            ArchiveNeed need, long latency, long still, boolean awaited) {
+        var promotion = plan.beginPromotion(need, Duration.ofMillis(latency), 0);
+        var _ = promotion.mayDeliver(REPLAYED, 0);
+
+        assertThat(promotion.mayDeliver(REPLAYED, still * MILLI)).isEqualTo(awaited);
+    }
+
+    /// Timeline 1 ends within segment 5, and timeline 2 with segment 8. Number 3 was skipped.
+    @ParameterizedTest(name = "{0}, {1}, {2}: {3}")
+    @CsvSource({
+        "000000010000000000000004, , NOT_ASKED, deliver",
+        "000000010000000000000005, , NOT_ASKED, 000000020000000000000005",
+        "000000010000000000000007, , NOT_ASKED, 000000020000000000000005",
+        "000000010000000000000005, , ARCHIVED, deliver",
+        "000000010000000000000005, , MISSING, keep",
+        "000000010000000000000005, , TIMED_OUT, keep",
+        "000000010000000000000005, handed-over, MISSING, keep",
+        "000000010000000000000005.partial, , NOT_ASKED, deliver",
+        "000000020000000000000008, , NOT_ASKED, deliver",
+        "000000020000000000000009, , NOT_ASKED, 000000040000000000000009",
+        "00000004000000000000000A, , NOT_ASKED, keep",
+        "00000004000000000000000A, handed-over, NOT_ASKED, deliver",
+        "00000005000000000000000A, handed-over, NOT_ASKED, keep",
+        "00000002.history, , NOT_ASKED, deliver",
+        "00000003.history, placeholder, NOT_ASKED, 00000003.history",
+        "00000003.history, placeholder, MISSING, deliver",
+        "00000003.history, placeholder, TIMED_OUT, keep",
+        "00000003.history, placeholder, ARCHIVED, discard",
+        "00000005.history, placeholder, MISSING, keep"
+    })
+    void aFileIsDeliveredOnlyIfItCannotMisleadARecovery(
+            String name, @Nullable String flag, Answer answer, String expected) {
+        var history = new TimelineHistory(List.of(end(1, 5 * SIZE + 100), end(2, 9 * SIZE)));
+        var course = new Course(4, history, SIZE, "handed-over".equals(flag));
+
+        assertThat(ArchivePlan.fate(name, "placeholder".equals(flag), course, answer))
+                .isEqualTo(
+                        switch (expected) {
+                            case "deliver" -> new Fate.Deliver();
+                            case "keep" -> new Fate.Keep();
+                            case "discard" -> new Fate.Discard();
+                            default -> new Fate.Ask(expected);
+                        });
+    }
+
+    private static TimelineHistory.Switch end(int timeline, long at) {
+        return new TimelineHistory.Switch(Timeline.of(timeline), Lsn.of(at), "", null, null);
+    }
+}
