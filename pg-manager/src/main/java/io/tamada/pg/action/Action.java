@@ -32,6 +32,10 @@ public enum Action {
             InPause.ALLOWED,
             "delete saved WAL",
             "no client saw its commits acknowledged, and newer WAL needs the room"),
+    ERASE_ABANDONED_WAL(
+            InPause.ALLOWED,
+            "erase abandoned WAL",
+            "a rewind has left segments that go on past the fork point"),
 
     // The archive.
     GIVE_UP_RESTORE(
@@ -46,10 +50,6 @@ public enum Action {
             InPause.ALLOWED,
             "leave WAL out of the archive",
             "it was written after a promotion without the lease, and the data is about to be replaced"),
-    ERASE_ABANDONED_WAL(
-            InPause.ALLOWED,
-            "erase abandoned WAL",
-            "a rewind has left segments that go on past the fork point"),
 
     // Replication.
     DROP_SLOT(

@@ -1,6 +1,8 @@
 package io.tamada.simulator;
 
 import io.tamada.simulator.fault.FaultInjector;
+import io.tamada.simulator.invariant.ArchiveDelaysNoStream;
+import io.tamada.simulator.invariant.ArchiveStaysRestorable;
 import io.tamada.simulator.invariant.BeliefsAreChecked;
 import io.tamada.simulator.invariant.BystandersStay;
 import io.tamada.simulator.invariant.GainedRoleIsAnnounced;
@@ -15,6 +17,7 @@ import io.tamada.simulator.invariant.NothingDeletedWithoutReason;
 import io.tamada.simulator.invariant.OneBootstrap;
 import io.tamada.simulator.invariant.OneWritablePrimary;
 import io.tamada.simulator.invariant.PauseIsHonored;
+import io.tamada.simulator.invariant.PromotionReadsArchive;
 import io.tamada.simulator.invariant.ServingPrimaryStays;
 import io.tamada.simulator.invariant.StandbyClusterIsReadOnly;
 import io.tamada.simulator.invariant.SwitchoverLosesNothing;
@@ -47,11 +50,14 @@ public final class Invariants {
                         new SwitchoverLosesNothing(judgement),
                         new UpgradeLosesNothing(judgement),
                         new BeliefsAreChecked(judgement),
+                        new PromotionReadsArchive(judgement),
                         new NoConfirmedCommitLost(judgement),
                         new OneBootstrap(judgement),
                         new ServingPrimaryStays(judgement, faults::isQuiet),
                         new WaitsEnd(judgement),
                         new BystandersStay(judgement),
+                        new ArchiveDelaysNoStream(judgement),
+                        new ArchiveStaysRestorable(judgement),
                         new TextsAreComplete(judgement),
                         new PauseIsHonored(judgement),
                         new StandbyClusterIsReadOnly(judgement),

@@ -90,6 +90,9 @@ public final class Mutants {
                             "archive-hides-end-of-replay",
                             "it needs a power cut from which only the standbys return; SlowArchiveTest catches it"),
                     Map.entry(
+                            "hand-promotion-skips-archive",
+                            "no invariant covers a promotion by hand; ArchiveTest catches it"),
+                    Map.entry(
                             "resent-segment-is-left",
                             "it needs a loss just after a promotion; SweepTest catches it"),
                     Map.entry(

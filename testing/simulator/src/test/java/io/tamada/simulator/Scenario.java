@@ -17,6 +17,7 @@ import io.tamada.simulator.fault.UpgradeOperator;
 import io.tamada.simulator.invariant.Judgement;
 import io.tamada.simulator.invariant.Violation;
 import io.tamada.simulator.world.AgentProcess;
+import io.tamada.simulator.world.Archive;
 import io.tamada.simulator.world.Clients;
 import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.Machine;
@@ -153,6 +154,10 @@ final class Scenario {
 
     void useArchive(Duration latency) {
         world.useArchive(latency.toNanos(), false);
+    }
+
+    Archive archive() {
+        return Objects.requireNonNull(world.archive());
     }
 
     void useWeight(Weight weight) {

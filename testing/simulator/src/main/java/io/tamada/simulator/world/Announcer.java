@@ -58,6 +58,11 @@ record Announcer(List<WorldObserver> observers) implements WorldObserver {
     }
 
     @Override
+    public void delivered(PostgresServer server, Archive.File segment) {
+        observers.forEach(o -> o.delivered(server, segment));
+    }
+
+    @Override
     public void stopsServing(PostgresServer server) {
         observers.forEach(o -> o.stopsServing(server));
     }

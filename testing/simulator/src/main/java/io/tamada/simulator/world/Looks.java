@@ -72,8 +72,7 @@ final class Looks {
         Replication source = server.source();
         boolean streams = source != null && source.isOpenAtStandby();
         Lsn position = Lsn.of(data.position);
-        boolean replays =
-                server.replay().isAtOwnWal() || server.restoreCommand().hidesEndOfReplay();
+        boolean replays = server.replay().isAtOwnWal() || server.recovery().hidesEndOfReplay();
         return new LocalPostgres.Standby(
                 facts(server),
                 replays ? Lsn.ZERO : position,

@@ -84,6 +84,15 @@ public final class Machine {
         return powered && !frozen;
     }
 
+    /// Whether its agent runs, and can query the server.
+    public boolean isTended() {
+        return isRunning()
+                && agent != null
+                && !agent.process().isFrozen()
+                && !postgres.isHung()
+                && !postgres.locksAgentOut();
+    }
+
     public boolean isPowered() {
         return powered;
     }

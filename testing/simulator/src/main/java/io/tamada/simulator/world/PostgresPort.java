@@ -46,6 +46,7 @@ public final class PostgresPort implements PostgresControl {
     private final Shutdowns shutdowns;
     private final Blockers blockers;
     private final Scripts scripts;
+    private final ArchiveAgent archive;
     private boolean paused;
     private final Actions actions = new Actions(() -> paused);
     private boolean stopAsked;
@@ -64,6 +65,7 @@ public final class PostgresPort implements PostgresControl {
         this.scripts = new Scripts(machine);
         this.shutdowns = new Shutdowns(world, server, actions);
         this.blockers = new Blockers(world, server, actions);
+        this.archive = new ArchiveAgent(world, machine, actions, () -> paused);
         this.tasks = new PostgresTasks(world, machine, this);
     }
 
@@ -82,13 +84,17 @@ public final class PostgresPort implements PostgresControl {
     }
 
     /// Leaves a safeguard out, for a mutant.
-    public void leaveOut(RestoreCommand.Safeguard safeguard) {
-        server.restoreCommand().leaveOut(safeguard);
+    public void leaveOut(Recovery.Safeguard safeguard) {
+        server.recovery().leaveOut(safeguard);
+    }
+
+    public ArchiveAgent archive() {
+        return archive;
     }
 
     @Override
     public void expectArchiveNeed(ArchiveNeed need) {
-        server.restoreCommand().expect(need);
+        archive.expect(need);
     }
 
     public Shutdowns shutdowns() {
@@ -125,6 +131,7 @@ public final class PostgresPort implements PostgresControl {
     @Override
     public void maintain(LocalPostgres seen) {
         config.maintain();
+        archive.maintain(seen);
     }
 
     private LocalPostgres probe(Deadline by) throws InterruptedException {
@@ -309,6 +316,7 @@ public final class PostgresPort implements PostgresControl {
                 scripts.assume(leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA);
                 world.note(machine, "order", () -> "follow " + Looks.name(upstream));
                 server.followFrom(upstream);
+                archive.follows();
             }
             case PostgresOrder.SetSynchronousStandbys(String value) ->
                     server.setSynchronousStandbys(value);

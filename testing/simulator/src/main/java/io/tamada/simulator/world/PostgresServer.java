@@ -65,7 +65,7 @@ public final class PostgresServer {
     private long shutdownNanos;
     private final ServerParameters parameters = new ServerParameters();
     private final Replay replay;
-    private final RestoreCommand restoreCommand;
+    private final Recovery recovery;
 
     /// The highest position that standbys have confirmed in this run. No commit up to it waits.
     private long releasedUpTo;
@@ -74,7 +74,7 @@ public final class PostgresServer {
         this.world = world;
         this.machine = machine;
         this.replay = new Replay(world, this);
-        this.restoreCommand = new RestoreCommand(world, this);
+        this.recovery = new Recovery(world, this);
         this.change = new Reply<>(world.scheduler());
     }
 
@@ -197,8 +197,8 @@ public final class PostgresServer {
         return replay;
     }
 
-    RestoreCommand restoreCommand() {
-        return restoreCommand;
+    public Recovery recovery() {
+        return recovery;
     }
 
     Instant startedAt() {
@@ -263,6 +263,9 @@ public final class PostgresServer {
             promotedByHand = false;
             waitsForClients = false;
             obstructions.remove(Obstruction.POSTMASTER_HANGS);
+        }
+        if (next != Phase.STANDBY && next != Phase.PROMOTING) {
+            recovery.reset();
         }
         phase = next;
         phaseSince = world.scheduler().nowNanos();
@@ -390,7 +393,6 @@ public final class PostgresServer {
         DataDirectory d = data;
         machine.oracle().starting(this, d);
         starts++;
-        restoreCommand.reset();
         d.overridingNames = null;
         stoppedToHandOver = false;
         incarnation++;
@@ -415,25 +417,33 @@ public final class PostgresServer {
         later(
                 duration,
                 () -> {
-                    if (d.halfResent) {
-                        panic();
-                        return;
-                    }
-                    d.backupLabel = false;
                     if (asStandby) {
-                        enter(Phase.STANDBY);
-
-                        checkpointed = true;
-                        connectSoon(replay.begin() + 10 * MILLIS + world.network().loginNanos());
+                        recovery.beforeOpening(() -> open(d, true));
                     } else {
-                        d.state = ControlData.State.IN_PRODUCTION;
-                        d.beginWriting();
-                        becomePrimary();
-                        checkpointed = true;
-                        d.checkpointTimeline = d.branch.timeline();
+                        open(d, false);
                     }
-                    tellAgent();
                 });
+    }
+
+    private void open(DataDirectory d, boolean asStandby) {
+        if (d.halfResent) {
+            panic();
+            return;
+        }
+        d.backupLabel = false;
+        if (asStandby) {
+            enter(Phase.STANDBY);
+
+            checkpointed = true;
+            connectSoon(replay.begin() + 10 * MILLIS + world.network().loginNanos());
+        } else {
+            d.state = ControlData.State.IN_PRODUCTION;
+            d.beginWriting();
+            becomePrimary();
+            checkpointed = true;
+            d.checkpointTimeline = d.branch.timeline();
+        }
+        tellAgent();
     }
 
     private void panic() {
@@ -452,9 +462,6 @@ public final class PostgresServer {
 
     void followFrom(Upstream upstream) {
         data().upstream = upstream;
-        if (!upstream.isNone()) {
-            restoreCommand.follows();
-        }
         Replication old = source;
         // A reload stops the receiver even while replay has work.
         if (old != null
@@ -547,9 +554,6 @@ public final class PostgresServer {
         }
         if (phase == Phase.STANDBY && source == null && machine.isRunning() && !hung) {
             connect();
-            if (source == null && replay.hasCaughtUp()) {
-                restoreCommand.ask(this::connect);
-            }
         }
         if (machine.isInService() || !machine.name().equals(SourceCluster.ADDRESS)) {
             world.scheduler().in(world.streaming().retryNanos(), this::tick);
@@ -557,28 +561,39 @@ public final class PostgresServer {
     }
 
     private void connect() {
-        PostgresServer from =
-                source != null
-                                || streamRefused
-                                || !replay.hasCaughtUp()
-                                || restoreCommand.isRunning()
-                        ? null
-                        : world.server(data().upstream);
-        if (from == null
-                || from == this
-                || !world.network().connects(machine.name(), from.machine.name())) {
-            return;
+        if (source == null && replay.hasCaughtUp()) {
+            recovery.beforeStreaming(this::stream);
         }
-        Machine other = from.machine;
+    }
+
+    /// Returns the upstream, if it would accept this standby's connection now.
+    public @Nullable PostgresServer servingUpstream() {
+        PostgresServer from = streamRefused ? null : world.server(data().upstream);
         boolean serves =
-                other.isRunning()
+                from != null
+                        && from != this
+                        && world.network().connects(machine.name(), from.machine.name())
+                        && from.machine.isRunning()
                         && !from.hung
                         && (from.phase == Phase.PRIMARY
                                 || from.phase == Phase.STANDBY
-                                || from.phase == Phase.PROMOTING);
-        if (!serves || !from.data().systemId.equals(data().systemId)) {
+                                || from.phase == Phase.PROMOTING)
+                        && from.data().systemId.equals(data().systemId);
+        return serves ? from : null;
+    }
+
+    private void stream() {
+        PostgresServer from = phase == Phase.STANDBY && source == null ? servingUpstream() : null;
+        if (from == null) {
             return;
         }
+        if (!replay.hasCaughtUp()) {
+            // It has restored WAL, and asks the archive again after that.
+            connectSoon(replay.busyNanos() + MILLIS);
+            return;
+        }
+        Machine other = from.machine;
+        recovery.learns(from.data().branch);
         String refusal =
                 lacksSlotOn(from)
                         ? "its replication slot does not exist"
@@ -597,7 +612,7 @@ public final class PostgresServer {
         }
         Replication r = new Replication(world, from, this);
         source = r;
-        restoreCommand.streams();
+        recovery.streams();
         from.followers.removeIf(old -> old.standby == this);
         from.followers.add(r);
         world.note(
@@ -770,7 +785,7 @@ public final class PostgresServer {
         later(
                 slowed(50 * MILLIS, 800 * MILLIS),
                 Obstruction.PROMOTION_HANGS,
-                () -> restoreCommand.beforePromotion(this::endRecovery));
+                () -> recovery.beforePromotion(this::endRecovery));
     }
 
     /// A promotion replays all WAL, and then reads the last record again.

@@ -152,6 +152,7 @@ final class PostgresTasks {
                             return failed("the server was fenced between two attempts");
                         }
                         server.start(standby);
+                        port.archive().launched();
                         return awaitStart(timeout);
                     });
         }
@@ -229,6 +230,7 @@ final class PostgresTasks {
                 .forEach(t -> data.newestTimeline = Math.max(data.newestTimeline, t.value()));
         port.completeResentSegment();
         port.blockers().endAfter(BlockerPlan.AT_PROMOTION);
+        port.archive().beginPromotion();
         server.promote();
         try {
             // The timeout applies only while the promotion makes no progress.
@@ -245,6 +247,8 @@ final class PostgresTasks {
             // A promotion cannot be cancelled.
             server.stopImmediately();
             throw e;
+        } finally {
+            port.archive().endPromotion();
         }
         return server.phase() == Phase.PRIMARY
                 ? TaskResult.success()

@@ -33,6 +33,9 @@ public interface WorldObserver {
     /// `pg_rewind` is about to undo the changes in this data that the source lacks.
     default void rewinding(PostgresServer server, DataDirectory data, DataDirectory source) {}
 
+    /// An agent has archived a segment that its server had left.
+    default void delivered(PostgresServer server, Archive.File segment) {}
+
     /// An agent is about to carry out a decision.
     default void decided(Machine machine, Observation seen, Decision decision) {}
 
