@@ -7,11 +7,11 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.HostPort;
 import io.tamada.rest.MemberRelay;
@@ -81,7 +81,7 @@ class DuplicateNameGuardTest {
                 MemberStatus.builder(NAME)
                         .apiUrl(OWN)
                         .position(Lsn.of(position))
-                        .extra(ConfigDocument.of(Map.of(MemberStatus.LOCATION, location)))
+                        .extra(MemberExtras.parse(Map.of("location", location)))
                         .build());
     }
 

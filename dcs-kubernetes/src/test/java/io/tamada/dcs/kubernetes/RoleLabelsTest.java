@@ -2,12 +2,12 @@ package io.tamada.dcs.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.internal.MemberExtras;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,7 @@ class RoleLabelsTest {
     void a_standby_that_is_withheld_from_reads_has_no_role() {
         MemberStatus.Builder tagged =
                 member(PostgresState.RUNNING, MemberRole.REPLICA).toBuilder()
-                        .extra(ConfigDocument.of(Map.of(MemberStatus.SOFTWARE, "tamada")))
+                        .extra(MemberExtras.builder().software("tamada").build())
                         .tags(new Tags(Map.of("noloadbalance", true)));
         assertThat(LABELS.of(tagged.build(), false)).containsEntry("role", null);
         assertThat(LABELS.of(tagged.replicationState("streaming").build(), false))

@@ -11,6 +11,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.model.internal.MemberExtras;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -84,7 +85,7 @@ final class MemberCodec {
         if (member.paused()) {
             out.put("pause", true);
         }
-        member.extra().root().forEach(out::putIfAbsent);
+        member.extra().document().forEach(out::putIfAbsent);
         return out;
     }
 
@@ -155,7 +156,7 @@ final class MemberCodec {
                 .timeline(in.timeline("timeline"))
                 .scheduledRestart(RestartCodec.decode(in))
                 .paused(in.flag("pause"))
-                .extra(ConfigDocument.of(extra))
+                .extra(MemberExtras.parse(extra))
                 .build();
     }
 

@@ -3,6 +3,7 @@ package io.tamada.dcs.codec;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.internal.MemberExtras;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
@@ -64,6 +65,7 @@ final class RecordTree {
             case Duration duration -> duration.toString();
             case Instant instant -> instant.toString();
             case Enum<?> constant -> constant.name();
+            case MemberExtras extras -> withoutSecrets(extras.document());
             case ConfigDocument document -> withoutSecrets(document.root());
             case ClusterSettings settings -> withoutSecrets(settings.document().root());
             case Collection<?> items -> list(items, argument(declared, 0));
@@ -156,6 +158,9 @@ final class RecordTree {
             }
             if (type == int.class || type == Integer.class) {
                 return ((Number) tree).intValue();
+            }
+            if (type == MemberExtras.class) {
+                return MemberExtras.parse(plain(tree));
             }
             if (type == ConfigDocument.class) {
                 return ConfigDocument.of(plain(tree));

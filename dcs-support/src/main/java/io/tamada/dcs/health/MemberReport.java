@@ -5,8 +5,6 @@ import io.tamada.dcs.JsonException;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.Alarm;
-import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
@@ -15,8 +13,8 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.policy.questions.election.Obstacles;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,9 +33,6 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// The field that is present while a standby still replays the WAL that it had at startup.
     public static final String REPLAYING = "replaying";
-
-    /// The field with the reasons for `watchdog_failed`.
-    public static final String OBSTACLES = Obstacles.FIELD;
 
     /// The field with the names of members that this one has seen leave, while they have slots.
     public static final String ABSENT = "absent_members";
@@ -90,7 +85,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                 flag("watchdog_failed"),
                 own().get("lease_generation") instanceof String generation ? generation : null,
                 own().containsKey(REPLAYING),
-                Lineage.parse(own().get(MemberStatus.LINEAGE)),
+                extras().lineage(),
                 obstacles());
     }
 
@@ -193,7 +188,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                         .state(state())
                         .role(Objects.toString(document.get("role"), ""))
                         .replicationState(replicationState())
-                        .extra(ConfigDocument.of(document).section("tamada"));
+                        .extra(extras());
         if (answer() instanceof PeerAnswer.Answered server) {
             status.timeline(server.timeline())
                     .tags(server.tags())
@@ -205,12 +200,12 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Returns the alarms as one text; null for none.
     public @Nullable String alarm() {
-        return text(own(), MemberStatus.ALARM);
+        return extras().alarm();
     }
 
     /// Returns the member's current alarms.
     public List<Alarm> alarms() {
-        return Alarm.parse(own().get("alarms"));
+        return extras().alarms();
     }
 
     /// Whether the member has said that it could not take the leader key now.
@@ -249,11 +244,11 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     }
 
     private Set<PromotionObstacle> obstacles() {
+        List<String> codes = extras().obstacles();
         return Stream.of(PromotionObstacle.values())
                 .filter(o ->
                         (o == PromotionObstacle.DCS_UNREACHABLE && failsAtDcs())
-                                || (own().get(OBSTACLES) instanceof List<?> codes
-                                        && codes.contains(o.code())))
+                                || codes.contains(o.code()))
                 .collect(Collectors.toSet());
     }
 
@@ -276,6 +271,11 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     /// Whether the last check with this name has completed.
     public boolean hasChecked(String name) {
         return observed("checked") instanceof List<?> names && names.contains(name);
+    }
+
+    /// Returns the fields that are in the member key too.
+    private MemberExtras extras() {
+        return MemberExtras.parse(own());
     }
 
     /// Returns the fields that only Tamada reports.

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
@@ -16,6 +15,7 @@ import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.internal.MemberExtras;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -111,7 +111,7 @@ class MemberCodecTest {
                                         Instant.parse("2050-01-01T10:00:00Z"),
                                         Instant.parse("2026-11-23T18:01:43.384040Z")))
                         .paused(true)
-                        .extra(ConfigDocument.of(Map.of("software", "tamada 0.1.0")))
+                        .extra(MemberExtras.builder().software("tamada 0.1.0").build())
                         .build();
         String text = encode(member);
         assertThat(text)
@@ -134,8 +134,38 @@ class MemberCodecTest {
         String text =
                 "{\"state\":\"running\",\"role\":\"replica\",\"new\":{\"a\":[1,2]},\"more\":true}";
         MemberStatus member = understood(text);
-        assertThat(member.extra().root()).containsOnlyKeys("new", "more");
+        assertThat(member.extra().unknown().root()).containsOnlyKeys("new", "more");
         assertThat(encode(member)).isEqualTo(text);
+    }
+
+    @Test
+    void our_own_fields_keep_their_names_and_forms() {
+        String text =
+                """
+                {"state":"stopped","role":"replica","software":"tamada 0.6.0","site":"east",\
+                "alarm":"no WAL","alarms":[{"code":"wal_missing","severity":"critical",\
+                "since":"2050-01-01T10:00:00Z","message":"no WAL","remedy":"reinit"}],\
+                "location":"a b","promotion_obstacles":["storage","of_a_later_release"],\
+                "lineage":"1@0/0 2@0/100#7","data_timeline":2,"claims_restart":true,\
+                "restores":true,"waits_for_lease":true,"lease_renewal":"ff","lease_ttl_ms":30000,\
+                "missing_wal":true,"progress":"5 %"}\
+                """;
+        MemberStatus member = understood(text);
+        assertThat(member.extra().unknown().root()).isEmpty();
+        assertThat(member.location()).containsExactlyInAnyOrder("a", "b");
+        assertThat(member.leaseTtl()).hasSeconds(30);
+        assertThat(member.extra().obstacles()).containsExactly("storage", "of_a_later_release");
+        assertThat(encode(member)).isEqualTo(text);
+    }
+
+    @Test
+    void an_own_field_with_an_invalid_value_is_absent() {
+        String text =
+                """
+                {"state":"running","role":"replica","software":1,"site":" ","alarms":"x",\
+                "lineage":"?","data_timeline":-1,"restores":"yes","lease_ttl_ms":-5}\
+                """;
+        assertThat(understood(text).extra()).isEqualTo(MemberExtras.NONE);
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.internal.MemberExtras;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -115,7 +116,7 @@ class ClusterHealthTest {
                 .forEach((name, site) ->
                         view.member(
                                 MemberStatus.builder(name)
-                                        .extra(ConfigDocument.of(Map.of(MemberStatus.SITE, site)))
+                                        .extra(MemberExtras.builder().site(site).build())
                                         .build()));
         assertThat(survivesSiteLoss(List.of(C), 0)).as("asynchronous").isFalse();
         config.put("synchronous_mode", "quorum");

@@ -107,7 +107,7 @@ record ElectionWorld(
         MemberReport report() {
             Map<String, Object> own = new HashMap<>(Map.of("lineage", lineage().toString()));
             switch (trait) {
-                case NO_WATCHDOG -> own.put(MemberReport.OBSTACLES, List.of("watchdog"));
+                case NO_WATCHDOG -> own.put("promotion_obstacles", List.of("watchdog"));
                 case NO_DCS -> own.put(MemberReport.DCS_FAILS, true);
                 case REPLAYING -> own.put(MemberReport.REPLAYING, true);
                 case NONE, PREFERRED, NOFAILOVER -> {}

@@ -1,6 +1,6 @@
 package io.tamada.ha.model;
 
-import io.tamada.ha.model.internal.Values;
+import io.tamada.ha.model.internal.MemberExtras;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param replicationState `streaming` or `in archive recovery`
 /// @param timeline null if unknown
 /// @param paused whether the member has entered maintenance mode
-/// @param extra additional fields, such as the software name
+/// @param extra the remaining fields, which are internal; methods such as [#software] offer them
 public record MemberStatus(
         MemberName name,
         @Nullable String connUrl,
@@ -47,106 +47,63 @@ public record MemberStatus(
         @Nullable Timeline timeline,
         @Nullable ScheduledRestart scheduledRestart,
         boolean paused,
-        ConfigDocument extra) {
-
-    /// The field name for [#software].
-    public static final String SOFTWARE = "software";
-
-    /// The field name for [#site].
-    public static final String SITE = "site";
-
-    /// The field name for [#alarm].
-    public static final String ALARM = "alarm";
-
-    /// The field name for [#alarms].
-    public static final String ALARMS = "alarms";
-
-    /// The field name for [#lacksWal].
-    public static final String MISSING_WAL = "missing_wal";
-
-    /// The field name for [#progress].
-    public static final String PROGRESS = "progress";
-
-    /// The field name for [#location].
-    public static final String LOCATION = "location";
-
-    /// The field name for [#dataTimeline].
-    public static final String DATA_TIMELINE = "data_timeline";
-
-    /// The field name for [#lineage].
-    public static final String LINEAGE = "lineage";
-
-    /// The field name for [#leaseRenewal].
-    public static final String LEASE_RENEWAL = "lease_renewal";
-
-    /// The field name for [#leaseTtl], in milliseconds.
-    public static final String LEASE_TTL = "lease_ttl_ms";
-
-    /// The field name for [#waitsForLease].
-    public static final String WAITS_FOR_LEASE = "waits_for_lease";
-
-    /// The field name for [#claimsRestart].
-    public static final String CLAIMS_RESTART = "claims_restart";
+        MemberExtras extra) {
 
     /// Returns the progress of a long task, such as a base backup; null if none is published.
     public @Nullable String progress() {
-        return extra.at(PROGRESS) instanceof String text && !text.isBlank() ? text : null;
+        return extra.progress();
     }
 
     /// Returns the member's current alarms.
     public List<Alarm> alarms() {
-        return Alarm.parse(extra.at(ALARMS));
+        return extra.alarms();
     }
 
     /// Returns the alarms as one text; null if there are none.
     public @Nullable String alarm() {
-        return extra.at(ALARM) instanceof String text && !text.isBlank() ? text : null;
+        return extra.alarm();
     }
 
     /// Returns the member's [DataFacts#location]; empty if none is published.
     public Set<String> location() {
-        return extra.at(LOCATION) instanceof String text && !text.isBlank()
-                ? Set.copyOf(List.of(text.split(" ", -1)))
-                : Set.of();
+        return extra.location();
     }
 
     /// Returns the timeline of a member whose server is not available yet but could become the
     /// leader; otherwise null.
     public @Nullable Timeline dataTimeline() {
-        long value = Values.integer(extra.at(DATA_TIMELINE)).orElse(0);
-        return value > 0 && value <= Integer.MAX_VALUE ? Timeline.of((int) value) : null;
+        return extra.dataTimeline();
     }
 
     /// Returns the history that the member's data and position belong to.
     public Lineage lineage() {
-        return Lineage.parse(extra.at(LINEAGE));
+        return extra.lineage();
     }
 
     /// Returns a token that changes with every renewal of the leader lease; null if the member is
     /// not using a lease or publishes no token.
     public @Nullable String leaseRenewal() {
-        return extra.at(LEASE_RENEWAL) instanceof String text ? text : null;
+        return extra.leaseRenewal();
     }
 
     /// Returns the granted duration of that renewal; zero if none is published.
     public Duration leaseTtl() {
-        return Duration.ofMillis(
-                Math.clamp(Values.integer(extra.at(LEASE_TTL)).orElse(0), 0, Integer.MAX_VALUE));
+        return extra.leaseTtl();
     }
 
     /// Whether the member waits for lease expiry if the leader key disappears early.
     public boolean waitsForLease() {
-        return Boolean.TRUE.equals(extra.at(WAITS_FOR_LEASE));
+        return extra.waitsForLease();
     }
 
     /// Whether the standby is about to restart on its own initiative, or has not streamed since.
     public boolean claimsRestart() {
-        return Boolean.TRUE.equals(extra.at(CLAIMS_RESTART));
+        return extra.claimsRestart();
     }
 
     /// Whether WAL that the member needs has been removed from its upstream.
     public boolean lacksWal() {
-        return Boolean.TRUE.equals(extra.at(MISSING_WAL));
+        return extra.lacksWal();
     }
 
     /// Whether this is a standby that must get no reads, because it does not follow the leader. The
@@ -162,12 +119,12 @@ public record MemberStatus(
 
     /// Returns the name and version of the member's agent; null for Patroni.
     public @Nullable String software() {
-        return extra.at(SOFTWARE) instanceof String text ? text : null;
+        return extra.software();
     }
 
     /// Returns the member's site; null for none.
     public @Nullable String site() {
-        return extra.at(SITE) instanceof String text && !text.isBlank() ? text : null;
+        return extra.site();
     }
 
     public boolean isRunning() {
@@ -188,7 +145,8 @@ public record MemberStatus(
 
     /// Whether a parameter change requires a restart. Older members do not publish which one.
     public boolean isRestartPending() {
-        return pendingRestart.isPending() || Boolean.TRUE.equals(extra.at("pending_restart"));
+        return pendingRestart.isPending()
+                || Boolean.TRUE.equals(extra.unknown().at("pending_restart"));
     }
 
     public static Builder builder(MemberName name) {
@@ -236,7 +194,7 @@ public record MemberStatus(
         private @Nullable Timeline timeline;
         private @Nullable ScheduledRestart scheduledRestart;
         private boolean paused;
-        private ConfigDocument extra = ConfigDocument.EMPTY;
+        private MemberExtras extra = MemberExtras.NONE;
 
         private Builder(MemberName name) {
             this.name = name;
@@ -330,7 +288,9 @@ public record MemberStatus(
             return this;
         }
 
-        public Builder extra(ConfigDocument value) {
+        /// @hidden
+        @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
+        public Builder extra(MemberExtras value) {
             extra = value;
             return this;
         }

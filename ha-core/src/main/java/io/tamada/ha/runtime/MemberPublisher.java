@@ -6,13 +6,11 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// State changes are written immediately. Progress, such as a WAL position or a running copy, is
 /// written once per `loop_wait`.
 final class MemberPublisher {
-
-    private static final ConfigDocument NO_PROGRESS =
-            ConfigDocument.of(Collections.singletonMap(MemberStatus.PROGRESS, null));
 
     /// The session is renewed at least this long before it expires, to tolerate a slow DCS.
     private static final Duration RESERVE = Duration.ofSeconds(10);
@@ -118,7 +113,7 @@ final class MemberPublisher {
                 .extra(
                         status.state().equals(PostgresState.STOPPED.text())
                                 ? status.extra()
-                                : status.extra().patched(NO_PROGRESS))
+                                : status.extra().toBuilder().progress(null).build())
                 .build();
     }
 

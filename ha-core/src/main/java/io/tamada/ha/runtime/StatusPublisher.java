@@ -9,7 +9,6 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
@@ -20,7 +19,7 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
-import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
@@ -48,7 +47,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -396,49 +394,11 @@ final class StatusPublisher {
     }
 
     /// Returns the fields that Patroni does not publish.
-    private ConfigDocument own(HaStatus now, Observation seen, Memory memory) {
-        Map<String, Object> own = new LinkedHashMap<>();
-        own.put(MemberStatus.SOFTWARE, software);
-        if (seen.site() != null) {
-            own.put(MemberStatus.SITE, seen.site());
-        }
-        if (now.alarm() != null) {
-            own.put(MemberStatus.ALARM, now.alarm());
-            own.put(MemberStatus.ALARMS, now.alarms().stream().map(Alarm::document).toList());
-        }
-        if (!seen.data().location().isEmpty()) {
-            own.put(MemberStatus.LOCATION, String.join(" ", new TreeSet<>(seen.data().location())));
-        }
-        if (!now.obstacles().isEmpty()) {
-            own.put(
-                    Obstacles.FIELD,
-                    now.obstacles().stream().sorted().map(PromotionObstacle::code).toList());
-        }
-        if (now.lineage().isKnown()) {
-            own.put(MemberStatus.LINEAGE, now.lineage().toString());
-        }
-        Timeline timeline = now.postgres().timeline();
+    private MemberExtras own(HaStatus now, Observation seen, Memory memory) {
         boolean aboutToRun =
                 now.postgres().running() == null
                         && Problems.of(seen, memory).isEmpty()
                         && !now.watchdogFailed();
-        if (timeline != null && aboutToRun) {
-            own.put(MemberStatus.DATA_TIMELINE, timeline.value());
-        }
-        if (memory.requests().restartTurn() != null) {
-            own.put(MemberStatus.CLAIMS_RESTART, true);
-        }
-        if (BootstrapState.publishesRestore(seen)) {
-            own.put(BootstrapState.FIELD, true);
-        }
-        if (Heartbeat.isPublished(seen)) {
-            own.put(MemberStatus.WAITS_FOR_LEASE, true);
-            HeldLease lease = leaseActedOn(seen, memory);
-            if (lease != null) {
-                own.put(MemberStatus.LEASE_RENEWAL, Long.toHexString(lease.edgeNanos()));
-                own.put(MemberStatus.LEASE_TTL, lease.grant().ttl().toMillis());
-            }
-        }
         // The others wait for this member until it has data again, even if a copy fails.
         boolean replacesData =
                 memory.standby().clonedForWalNanos() != null
@@ -446,16 +406,34 @@ final class StatusPublisher {
                                 || tasks.view()
                                         instanceof
                                         TaskView.Running(PostgresTask.Reinitialize _, _, _));
-        if (seen.missingWal() != null || replacesData) {
-            own.put(MemberStatus.MISSING_WAL, true);
+        MemberExtras.Builder own =
+                MemberExtras.builder()
+                        .software(software)
+                        .site(seen.site())
+                        .alarm(now.alarm())
+                        .alarms(now.alarms())
+                        .location(seen.data().location())
+                        .obstacles(
+                                now.obstacles().stream()
+                                        .sorted()
+                                        .map(PromotionObstacle::code)
+                                        .toList())
+                        .lineage(now.lineage())
+                        .dataTimeline(aboutToRun ? now.postgres().timeline() : null)
+                        .claimsRestart(memory.requests().restartTurn() != null)
+                        .restores(BootstrapState.publishesRestore(seen))
+                        .waitsForLease(Heartbeat.isPublished(seen))
+                        .lacksWal(seen.missingWal() != null || replacesData);
+        HeldLease lease = Heartbeat.isPublished(seen) ? leaseActedOn(seen, memory) : null;
+        if (lease != null) {
+            own.leaseRenewal(Long.toHexString(lease.edgeNanos())).leaseTtl(lease.grant().ttl());
         }
         if (now.taskDetail() != null) {
-            own.put(
-                    MemberStatus.PROGRESS,
+            own.progress(
                     (seen.upgrade().suspendsFailover() ? "major upgrade: " : "")
                             + now.taskDetail());
         }
-        return ConfigDocument.of(own);
+        return own.build();
     }
 
     /// A lost lease is published until the server has stopped. A released lease is not.

@@ -2,6 +2,7 @@ package io.tamada.ha.runtime;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
@@ -17,7 +18,6 @@ import io.tamada.ha.upgrade.UpgradeControl;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.ha.upgrade.UpgradeView;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,8 +62,7 @@ final class UpgradeObserver {
     }
 
     private static MemberStatus withoutData(MemberStatus member) {
-        Map<String, @Nullable Object> extra = new LinkedHashMap<>(member.extra().root());
-        extra.keySet().removeAll(List.of(MemberStatus.DATA_TIMELINE, MemberStatus.LINEAGE));
+
         return member.toBuilder()
                 .state(PostgresState.STOPPED)
                 .role(MemberRole.UNINITIALIZED)
@@ -72,7 +71,11 @@ final class UpgradeObserver {
                 .replayed(null)
                 .replicationState(null)
                 .timeline(null)
-                .extra(ConfigDocument.of(extra))
+                .extra(
+                        member.extra().toBuilder()
+                                .dataTimeline(null)
+                                .lineage(Lineage.UNKNOWN)
+                                .build())
                 .build();
     }
 

@@ -6,15 +6,14 @@ import static io.tamada.ha.policy.Given.sender;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.DcsEntry;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.WalSender;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.port.PostgresOrder;
@@ -214,13 +213,13 @@ class BusyLeaderRulesTest {
 
     @Test
     void a_standby_that_receives_no_wal_is_no_source_of_a_copy() {
-        Map<String, Object> tamada = Map.of(MemberStatus.SOFTWARE, "tamada");
+        Map<String, Object> tamada = Map.of("software", "tamada");
         Given a =
                 given().member(
                                 "c",
                                 m ->
                                         m.tags(new Tags(Map.of("clonefrom", true)))
-                                                .extra(ConfigDocument.of(tamada)));
+                                                .extra(MemberExtras.parse(tamada)));
         assertThat(Upstreams.cloneSource(new DecisionContext(a.observation()), a.view, Given.B))
                 .isEqualTo(Given.upstreamOf("c"));
 

@@ -2,10 +2,9 @@ package io.tamada.ha.policy;
 
 import static io.tamada.ha.policy.Given.given;
 
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
-import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.internal.MemberExtras;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -16,9 +15,7 @@ class DuplicateNameRulesTest {
     /// The leader key has this member's name, and its member key names these locations.
     private static Given keyOf(String location) {
         return given().leader("a")
-                .member(
-                        "a",
-                        m -> m.extra(ConfigDocument.of(Map.of(MemberStatus.LOCATION, location))))
+                .member("a", m -> m.extra(MemberExtras.parse(Map.of("location", location))))
                 .data(new DataFacts(Set.of("here", "parent"), null, DataFacts.Interrupted.NOTHING));
     }
 

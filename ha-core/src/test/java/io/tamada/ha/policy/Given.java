@@ -46,6 +46,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.model.WalShortage;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.model.internal.Sites;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.state.RewindState;
@@ -764,7 +765,7 @@ final class Given {
     }
 
     Given site(String name, String site) {
-        return member(name, m -> m.extra(ConfigDocument.of(Map.of(MemberStatus.SITE, site))));
+        return member(name, m -> m.extra(MemberExtras.builder().site(site).build()));
     }
 
     Given orphaned() {

@@ -6,12 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.WalSender;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;
 import java.util.List;
@@ -98,11 +97,11 @@ class LateStandbyRulesTest {
     private static Given reporting(Given a, AlarmCode code) {
         Map<String, Object> extra =
                 Map.of(
-                        MemberStatus.SOFTWARE,
+                        "software",
                         "tamada",
-                        MemberStatus.ALARMS,
+                        "alarms",
                         List.of(code.problem("problem", "remedy").since(null).document()));
-        return a.member("b", m -> m.replicationState(null).extra(ConfigDocument.of(extra)));
+        return a.member("b", m -> m.replicationState(null).extra(MemberExtras.parse(extra)));
     }
 
     @Test

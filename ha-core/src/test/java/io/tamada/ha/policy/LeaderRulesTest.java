@@ -11,7 +11,6 @@ import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.ClusterStatus;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.LocalPostgres;
@@ -22,6 +21,7 @@ import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.policy.state.SteppingDown;
 import io.tamada.ha.port.Divergence;
@@ -243,7 +243,7 @@ class LeaderRulesTest {
     private static Given withAgents(String... names) {
         Given g = leader().config("failsafe_mode", "quorum");
         for (String name : names) {
-            g.member(name, m -> m.extra(ConfigDocument.of(Map.of("software", "tamada"))));
+            g.member(name, m -> m.extra(MemberExtras.builder().software("tamada").build()));
         }
         return g;
     }

@@ -5,19 +5,18 @@ import static io.tamada.ha.policy.Given.standby;
 import static io.tamada.ha.policy.Given.upstreamOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.questions.recovery.Problems;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// A standby's next WAL is gone at its source.
@@ -169,7 +168,7 @@ class MissingWalRulesTest {
     }
 
     private static MemberStatus.Builder lacksWal(MemberStatus.Builder member) {
-        return member.extra(ConfigDocument.of(Map.of(MemberStatus.MISSING_WAL, true)));
+        return member.extra(MemberExtras.builder().lacksWal(true).build());
     }
 
     @Test

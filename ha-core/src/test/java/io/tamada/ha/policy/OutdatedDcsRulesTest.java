@@ -6,20 +6,19 @@ import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.questions.election.Origins;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
@@ -50,8 +49,8 @@ class OutdatedDcsRulesTest {
                 .data(timelines(500));
     }
 
-    private static ConfigDocument stoppedOn(int timeline) {
-        return ConfigDocument.of(Map.of(MemberStatus.DATA_TIMELINE, timeline));
+    private static MemberExtras stoppedOn(int timeline) {
+        return MemberExtras.parse(Map.of("data_timeline", timeline));
     }
 
     @Test

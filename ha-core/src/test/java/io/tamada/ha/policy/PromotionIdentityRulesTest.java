@@ -5,7 +5,6 @@ import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterStatus;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Lineage;
@@ -13,12 +12,12 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.questions.recovery.Problems;
 import io.tamada.ha.policy.questions.recovery.TimelineGaps;
 import io.tamada.ha.policy.state.RewindState;
@@ -83,9 +82,7 @@ class PromotionIdentityRulesTest {
                 other,
                 m ->
                         m.timeline(Timeline.of(lineage.timeline()))
-                                .extra(
-                                        ConfigDocument.of(
-                                                Map.of(MemberStatus.LINEAGE, lineage.toString()))));
+                                .extra(MemberExtras.parse(Map.of("lineage", lineage.toString()))));
     }
 
     private static Given quorum(Given member, String leader, String voters, int quorum) {

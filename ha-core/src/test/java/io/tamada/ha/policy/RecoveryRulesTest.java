@@ -9,18 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.questions.recovery.Problems;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.policy.state.StandbyState;
@@ -351,13 +350,9 @@ class RecoveryRulesTest {
 
     private Given besideStoppedStandby(AlarmCode code) {
         Alarm alarm = code.problem("failed", "").since(null);
-        ConfigDocument extra =
-                ConfigDocument.of(
-                        Map.of(
-                                MemberStatus.ALARM,
-                                alarm.text(),
-                                MemberStatus.ALARMS,
-                                List.of(alarm.document())));
+        MemberExtras extra =
+                MemberExtras.parse(
+                        Map.of("alarm", alarm.text(), "alarms", List.of(alarm.document())));
         return diverged()
                 .sync("b", "a,c", 1)
                 .member("c", m -> m.state(PostgresState.STOPPED).extra(extra));

@@ -4,9 +4,8 @@ import static io.tamada.ha.policy.FollowerRulesTest.logicalSlot;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.port.OrderResult;
 import java.time.Duration;
 import java.util.Map;
@@ -17,7 +16,7 @@ class RestartTurnRulesTest {
 
     private static Given claiming(Given given, String member) {
         return given.member(
-                member, m -> m.extra(ConfigDocument.of(Map.of(MemberStatus.CLAIMS_RESTART, true))));
+                member, m -> m.extra(MemberExtras.builder().claimsRestart(true).build()));
     }
 
     /// This member has published its claim.

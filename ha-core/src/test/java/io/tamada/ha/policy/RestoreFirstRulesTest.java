@@ -3,15 +3,14 @@ package io.tamada.ha.policy;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Revision;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.questions.Waits;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// No member creates a cluster while another is set to restore it.
@@ -27,7 +26,7 @@ class RestoreFirstRulesTest {
     }
 
     private static Given restoring() {
-        return unborn().member("b", m -> m.extra(ConfigDocument.of(Map.of("restores", true))));
+        return unborn().member("b", m -> m.extra(MemberExtras.builder().restores(true).build()));
     }
 
     @Test
@@ -53,7 +52,7 @@ class RestoreFirstRulesTest {
         restoring()
                 .turn()
                 .after()
-                .member("b", m -> m.extra(ConfigDocument.EMPTY))
+                .member("b", m -> m.extra(MemberExtras.NONE))
                 .turn()
                 .goes(Rule.WIN_BOOTSTRAP, Rule.BOOTSTRAP);
     }

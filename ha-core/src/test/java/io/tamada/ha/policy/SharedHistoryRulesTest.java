@@ -4,17 +4,16 @@ import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.upstreamOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresOrder;
@@ -149,10 +148,8 @@ class SharedHistoryRulesTest {
                                 "b",
                                 m ->
                                         m.extra(
-                                                ConfigDocument.of(
-                                                        Map.of(
-                                                                MemberStatus.LINEAGE,
-                                                                "1@0/0 2@0/100#7"))))
+                                                MemberExtras.parse(
+                                                        Map.of("lineage", "1@0/0 2@0/100#7"))))
                         .data(
                                 new DataFacts(
                                         Set.of(),

@@ -4,14 +4,13 @@ import static io.tamada.ha.policy.Answers.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.state.RewindState;
 import java.time.Duration;
 import java.util.List;
@@ -21,8 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class VanishedLeaseRulesTest {
 
-    private static final ConfigDocument WAITS =
-            ConfigDocument.of(Map.of(MemberStatus.WAITS_FOR_LEASE, true));
+    private static final MemberExtras WAITS = MemberExtras.builder().waitsForLease(true).build();
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -34,11 +32,11 @@ class VanishedLeaseRulesTest {
                                 "b",
                                 m ->
                                         m.extra(
-                                                ConfigDocument.of(
+                                                MemberExtras.parse(
                                                         Map.of(
-                                                                MemberStatus.LEASE_RENEWAL,
+                                                                "lease_renewal",
                                                                 "1",
-                                                                MemberStatus.LEASE_TTL,
+                                                                "lease_ttl_ms",
                                                                 30_000))));
         member.turn();
         return member;
@@ -52,7 +50,7 @@ class VanishedLeaseRulesTest {
         return follower.nobodyLeads().store(v -> v.withoutMember(Given.B));
     }
 
-    private static Given holder(ConfigDocument ofC) {
+    private static Given holder(MemberExtras ofC) {
         Given holder =
                 given().iLead()
                         .primary()
@@ -166,7 +164,7 @@ class VanishedLeaseRulesTest {
 
     @Test
     void beside_a_member_that_does_not_wait_the_holder_stops_at_once() {
-        holder(ConfigDocument.EMPTY).turn().fences(Rule.FENCE_WITHOUT_LEASE);
+        holder(MemberExtras.NONE).turn().fences(Rule.FENCE_WITHOUT_LEASE);
     }
 
     /// The follower's request to `b` times out just before the lease expires.

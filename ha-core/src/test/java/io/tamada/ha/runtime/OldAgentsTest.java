@@ -3,10 +3,10 @@ package io.tamada.ha.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.internal.MemberExtras;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -19,14 +19,14 @@ class OldAgentsTest {
     private static final MemberName OTHER = MemberName.of("b");
 
     private static List<Problem> beside(MemberName name, Map<String, Object> fields) {
-        MemberStatus member = MemberStatus.builder(name).extra(ConfigDocument.of(fields)).build();
+        MemberStatus member = MemberStatus.builder(name).extra(MemberExtras.parse(fields)).build();
         return OldAgents.problems(ClusterView.builder().member(member).build(), SELF);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"tamada 0.1.0-SNAPSHOT", "tamada 0.5.0"})
     void aMemberOfAnUnsupportedReleaseIsNamed(String software) {
-        assertThat(beside(OTHER, Map.of(MemberStatus.SOFTWARE, software)))
+        assertThat(beside(OTHER, Map.of("software", software)))
                 .singleElement()
                 .extracting(Problem::text)
                 .asString()
@@ -45,7 +45,7 @@ class OldAgentsTest {
                 "shop 0.1.0"
             })
     void otherSoftwareIsNotReported(String software) {
-        assertThat(beside(OTHER, Map.of(MemberStatus.SOFTWARE, software))).isEmpty();
+        assertThat(beside(OTHER, Map.of("software", software))).isEmpty();
     }
 
     @Test
@@ -55,6 +55,6 @@ class OldAgentsTest {
 
     @Test
     void theKeyThatThePreviousAgentLeftIsNotReported() {
-        assertThat(beside(SELF, Map.of(MemberStatus.SOFTWARE, "tamada 0.5.0"))).isEmpty();
+        assertThat(beside(SELF, Map.of("software", "tamada 0.5.0"))).isEmpty();
     }
 }

@@ -4,15 +4,14 @@ import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.dcs.peer.UpgradeIdentifiers;
 import io.tamada.ha.HaStatus;
-import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.WalSender;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.internal.ProductVersion;
 import java.time.Instant;
@@ -177,10 +176,18 @@ public final class StatusJson {
         result.put("version", ProductVersion.OWN);
         result.put("rule", status.rule());
         result.put("decision", status.decision());
-        if (status.alarm() != null) {
-            result.put("alarm", status.alarm());
-            result.put("alarms", status.alarms().stream().map(Alarm::document).toList());
-        }
+        result.putAll(
+                MemberExtras.builder()
+                        .alarm(status.alarm())
+                        .alarms(status.alarms())
+                        .obstacles(
+                                status.obstacles().stream()
+                                        .sorted()
+                                        .map(PromotionObstacle::code)
+                                        .toList())
+                        .lineage(status.lineage())
+                        .build()
+                        .document());
         List<String> unproven = unprovenSlots(status.postgres().running());
         if (!unproven.isEmpty()) {
             result.put("unproven_slots", unproven);
@@ -195,14 +202,6 @@ public final class StatusJson {
         List<String> identifiers = UpgradeIdentifiers.of(status.view(), status.systemId());
         if (!identifiers.isEmpty()) {
             result.put("upgrade_system_identifiers", identifiers);
-        }
-        if (status.lineage().isKnown()) {
-            result.put(MemberStatus.LINEAGE, status.lineage().toString());
-        }
-        if (!status.obstacles().isEmpty()) {
-            result.put(
-                    MemberReport.OBSTACLES,
-                    status.obstacles().stream().sorted().map(PromotionObstacle::code).toList());
         }
         if (status.task() != null) {
             result.put("task", status.task());

@@ -2,7 +2,6 @@ package io.tamada.simulator;
 
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
@@ -13,11 +12,9 @@ import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.CoordinationStep;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
-import io.tamada.ha.policy.questions.election.Obstacles;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.internal.RelayedPostgres;
 import io.tamada.ha.time.Deadline;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -156,11 +153,7 @@ final class RelaxedMutants {
 
     private static MemberStatus withoutObstacles(MemberStatus member) {
         return member.toBuilder()
-                .extra(
-                        member.extra()
-                                .patched(
-                                        ConfigDocument.of(
-                                                Collections.singletonMap(Obstacles.FIELD, null))))
+                .extra(member.extra().toBuilder().obstacles(List.of()).build())
                 .build();
     }
 

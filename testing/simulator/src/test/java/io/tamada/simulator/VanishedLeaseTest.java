@@ -2,9 +2,9 @@ package io.tamada.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.Rule;
 import io.tamada.simulator.fault.Fault;
 import java.time.Duration;
@@ -60,8 +60,8 @@ class VanishedLeaseTest {
                                                             : view.member(
                                                                     holder.toBuilder()
                                                                             .extra(
-                                                                                    ConfigDocument
-                                                                                            .EMPTY)
+                                                                                    MemberExtras
+                                                                                            .NONE)
                                                                             .build());
                                                 })),
                         0);

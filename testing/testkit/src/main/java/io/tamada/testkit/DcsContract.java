@@ -34,6 +34,7 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.internal.Eventually;
@@ -870,11 +871,7 @@ public abstract class DcsContract {
                         new DcsEntry.Member(
                                 MemberStatus.builder(A)
                                         .apiUrl("http://127.0.0.1:8008/patroni")
-                                        .extra(
-                                                ConfigDocument.of(
-                                                        Map.of(
-                                                                MemberStatus.LEASE_RENEWAL,
-                                                                renewal)))
+                                        .extra(MemberExtras.builder().leaseRenewal(renewal).build())
                                         .build()));
                 awaitHint(hints, Hint.MEMBERS);
             }

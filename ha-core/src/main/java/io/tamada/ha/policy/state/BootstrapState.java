@@ -2,7 +2,6 @@ package io.tamada.ha.policy.state;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.policy.Observed;
 import io.tamada.ha.port.PostgresTask;
@@ -18,9 +17,6 @@ public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim, Founder
 
     public static final BootstrapState NONE =
             new BootstrapState(Phase.NONE, null, Founders.UNKNOWN);
-
-    /// The field of the member key.
-    public static final String FIELD = "restores";
 
     public enum Phase {
         NONE,
@@ -57,7 +53,7 @@ public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim, Founder
         Set<MemberName> restoring = new HashSet<>(founders.restoring);
         restoring.removeAll(view.members().keySet());
         view.members().values().stream()
-                .filter(member -> restores(member) && !member.name().equals(seen.name()))
+                .filter(member -> member.extra().restores() && !member.name().equals(seen.name()))
                 .forEach(member -> restoring.add(member.name()));
         return know(new Founders(restoring, founders.complete));
     }
@@ -93,13 +89,9 @@ public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim, Founder
                 : this;
     }
 
-    /// Whether this member's key must have the [#FIELD].
+    /// Whether this member's key must say that it restores the cluster.
     public static boolean publishesRestore(Observed seen) {
         return seen.facts().restores() && !clusterExists(seen.viewOrEmpty());
-    }
-
-    static boolean restores(MemberStatus member) {
-        return Boolean.TRUE.equals(member.extra().at(FIELD));
     }
 
     public static boolean clusterExists(ClusterView view) {

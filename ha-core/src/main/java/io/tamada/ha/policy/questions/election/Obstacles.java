@@ -13,14 +13,11 @@ import java.util.Set;
 /// Finds what keeps the local member from being promoted, so that the others do not wait for it.
 public final class Obstacles {
 
-    /// The field of the member key that lists them.
-    public static final String FIELD = "promotion_obstacles";
-
     private Obstacles() {}
 
     /// Whether the member's key shows neither the tag `nofailover` nor an obstacle.
     public static boolean mayLead(MemberStatus member) {
-        return !member.tags().noFailover() && member.extra().at(FIELD) == null;
+        return !member.tags().noFailover() && member.extra().obstacles().isEmpty();
     }
 
     /// Whether the member reports `watchdog_failed`, for which Patroni and earlier releases pass it
