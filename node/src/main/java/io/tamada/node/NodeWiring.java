@@ -330,7 +330,7 @@ final class NodeWiring {
         // A managed server needs its agent, and a reload can still supply the right password.
         if (postgres.wasNeverManaged()
                 && seen instanceof LocalPostgres.Unresponsive unresponsive
-                && unresponsive.problem().contains("SQLSTATE 28P01")) {
+                && postgres.wasPasswordRejected()) {
             throw new NodeException(
                     "postgresql.authentication.superuser: the running PostgreSQL rejected this user name and password ("
                             + unresponsive.problem()

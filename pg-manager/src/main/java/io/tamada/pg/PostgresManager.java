@@ -274,6 +274,14 @@ public final class PostgresManager implements PostgresControl {
         return parts.data.hasData() && !parts.files.areManaged();
     }
 
+    /// Whether the server rejected the superuser's name or password in the last [#look].
+    ///
+    /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
+    public boolean wasPasswordRejected() {
+        return probes.wasPasswordRejected();
+    }
+
     @Override
     public void expectTimelines(Set<Timeline> timelines) {
         parts.target.expect(timelines);

@@ -66,7 +66,7 @@ public final class HaPolicy {
         d.memory.waits = d.memory.waits.waits(seen, Waits.isWait(d, hold.rule()));
         Problem lacking = Problems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
         if (lacking != null) {
-            d.warn("ALARM: " + lacking.message());
+            d.alarm(lacking);
         }
         return d.step(shortened(d, sooner));
     }

@@ -11,6 +11,7 @@ import java.util.Set;
 /// @param says the message of the decision
 /// @param because the alternatives considered and why they were rejected
 /// @param warnings those of them that an operator should see
+/// @param alarms those of them that repeat an alarm, which is logged when it changes
 /// @param facts what programs read in the journal, as codes
 public record Step(
         Decision decision,
@@ -18,15 +19,17 @@ public record Step(
         String says,
         List<String> because,
         Set<String> warnings,
+        Set<String> alarms,
         Map<String, String> facts) {
 
     public Step {
         because = List.copyOf(because);
         warnings = Set.copyOf(warnings);
+        alarms = Set.copyOf(alarms);
         facts = Map.copyOf(facts);
     }
 
     public Step(Decision decision, Memory memory, String says, List<String> because) {
-        this(decision, memory, says, because, Set.of(), Map.of());
+        this(decision, memory, says, because, Set.of(), Set.of(), Map.of());
     }
 }

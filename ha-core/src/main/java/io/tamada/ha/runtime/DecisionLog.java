@@ -77,7 +77,7 @@ final class DecisionLog {
         for (String reason : step.because()) {
             boolean warning = step.warnings().contains(reason);
             // Alarms logs these when they change.
-            if (!reason.startsWith("ALARM: ")) {
+            if (!step.alarms().contains(reason)) {
                 log.log(warning ? Level.WARNING : Level.INFO, withRule(reason, step));
             }
         }

@@ -52,7 +52,7 @@ class DecisionLogTest {
                         new Decision.Hold(Rule.FOLLOWS, Duration.ZERO),
                         "waiting",
                         "b is behind",
-                        "ALARM: no WAL"));
+                        "no WAL"));
         assertThat(lines)
                 .endsWith("INFO b is behind [rule=follows]", "INFO waiting [rule=follows]");
     }
@@ -97,8 +97,9 @@ class DecisionLogTest {
     }
 
     private static Step step(Decision decision, String message, String... reasons) {
-        Set<String> warnings = Set.of("ALARM: no WAL");
-        return new Step(decision, Memory.EMPTY, message, List.of(reasons), warnings, Map.of());
+        Set<String> alarms = Set.of("no WAL");
+        return new Step(
+                decision, Memory.EMPTY, message, List.of(reasons), Set.of(), alarms, Map.of());
     }
 
     private void runCycle(Watchdog watchdog, Step... steps) throws InterruptedException {

@@ -141,6 +141,11 @@ public final class Probes {
                 .toList();
     }
 
+    /// Whether the server rejected the user name or password of the last probe.
+    public boolean wasPasswordRejected() {
+        return state.wasPasswordRejected();
+    }
+
     /// Returns what the periodic checks of the running server have seen.
     public Map<String, Object> observations() {
         Map<String, Object> all =

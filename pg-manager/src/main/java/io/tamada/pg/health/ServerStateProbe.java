@@ -37,6 +37,7 @@ public final class ServerStateProbe {
     private final StoppedProbe stopped;
     private final ServerAnswers answers;
     private final MissingWalDetector walDetector;
+    private volatile boolean passwordRejected;
 
     public ServerStateProbe(
             TimeSource time,
@@ -66,6 +67,7 @@ public final class ServerStateProbe {
     }
 
     LocalPostgres look(Deadline by) throws InterruptedException {
+        passwordRejected = false;
         LocalPostgres seen = probe(by.within(PROBE_MAX));
         if (!(seen instanceof LocalPostgres.Stopped)) {
             stopped.left();
@@ -103,6 +105,10 @@ public final class ServerStateProbe {
         };
     }
 
+    boolean wasPasswordRejected() {
+        return passwordRejected;
+    }
+
     private boolean wasPrimary() {
         return role.wasPrimary() || !data.hasStandbySignal();
     }
@@ -137,11 +143,13 @@ public final class ServerStateProbe {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
+        passwordRejected =
+                result instanceof SqlProbe.Result.Failed failed && failed.passwordRejected();
         return switch (result) {
             // Before PostgreSQL 10 the PID file does not distinguish starting from stopping.
             case SqlProbe.Result.NotYet() -> run.isLeaving() ? stopping(within) : starting(within);
 
-            case SqlProbe.Result.Failed(String problem) -> unresponsive(within, problem);
+            case SqlProbe.Result.Failed(String problem, _) -> unresponsive(within, problem);
             // Sessions briefly outlive a killed postmaster and report that its standbys are gone.
             case SqlProbe.Result.Answered _ when postmaster.find() == null -> down(within);
             case SqlProbe.Result.Answered(SqlProbe.Facts facts) -> {

@@ -51,7 +51,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
         /// The server did not respond, or returned an error.
         ///
         /// @param problem the message of the server or the driver
-        record Failed(String problem) implements Result {}
+        record Failed(String problem, boolean passwordRejected) implements Result {}
     }
 
     /// @param timeline of a primary; 0 on a standby
@@ -89,7 +89,9 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
         try {
             return new Result.Answered(session.call(atMost, this::query));
         } catch (SQLException e) {
-            return Sql.isStarting(e) ? new Result.NotYet() : new Result.Failed(Sql.problem(e));
+            return Sql.isStarting(e)
+                    ? new Result.NotYet()
+                    : new Result.Failed(Sql.problem(e), "28P01".equals(e.getSQLState()));
         }
     }
 

@@ -91,6 +91,18 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
+    void aRejectedPasswordIsKnownAfterTheFirstLook() {
+        TestServer one = checked(Map.of());
+        assertThat(one.manager.wasPasswordRejected()).isFalse();
+        one.sql("ALTER ROLE CURRENT_USER PASSWORD 'another'");
+        one.restartAgent();
+
+        one.await("the failed login", s -> s instanceof LocalPostgres.Unresponsive);
+
+        assertThat(one.manager.wasPasswordRejected()).isTrue();
+    }
+
+    @Test
     void aRuleThatLocksTheAgentOutIsTakenBackWithoutALogin() {
         TestServer one = checked(Map.of());
         one.section.put("trial_start", false);

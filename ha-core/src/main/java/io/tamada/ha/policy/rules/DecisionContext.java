@@ -9,6 +9,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Upstream;
@@ -48,6 +49,7 @@ public final class DecisionContext implements Knowledge {
     public final Memory.Draft memory;
     private final List<String> because = new ArrayList<>();
     private final Set<String> warnings = new HashSet<>();
+    private final Set<String> alarms = new HashSet<>();
     private final Map<String, String> facts = new HashMap<>();
     private String says = "";
 
@@ -96,6 +98,13 @@ public final class DecisionContext implements Knowledge {
     public void warn(String sentence) {
         because(sentence);
         warnings.add(sentence);
+    }
+
+    /// Records a problem that has an alarm of its own as a reason.
+    public void alarm(Problem problem) {
+        String sentence = "ALARM: " + problem.message();
+        because(sentence);
+        alarms.add(sentence);
     }
 
     /// Rules that may have a decision.
@@ -180,7 +189,7 @@ public final class DecisionContext implements Knowledge {
 
     public Step step(Decision decision) {
         String text = says.isEmpty() ? decision.rule().sentence(me()) : says;
-        return new Step(decision, memory.build(), text, because, warnings, facts);
+        return new Step(decision, memory.build(), text, because, warnings, alarms, facts);
     }
 
     /// Whether the lease is held, and this rule has not tried to release it in this HA cycle.

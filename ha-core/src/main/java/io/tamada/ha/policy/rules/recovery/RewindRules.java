@@ -231,7 +231,7 @@ public final class RewindRules {
     private static void alarm(DecisionContext d) {
         Problem alarm = Problems.of(d.seen, d.memory.rewind);
         if (alarm != null) {
-            d.warn("ALARM: " + alarm.message());
+            d.alarm(alarm);
         }
     }
 }
