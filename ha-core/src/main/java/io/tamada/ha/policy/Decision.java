@@ -11,6 +11,7 @@ import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.upgrade.UpgradeStep;
 import java.time.Duration;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The next action. Its outcome is part of the next observation.
@@ -128,6 +129,6 @@ public sealed interface Decision {
 
     /// Returns the names of the peers.
     static Set<MemberName> namesOf(Set<Peer> peers) {
-        return Set.copyOf(peers.stream().map(Peer::name).toList());
+        return new TreeSet<>(peers.stream().map(Peer::name).toList());
     }
 }
