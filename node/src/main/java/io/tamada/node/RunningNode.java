@@ -34,7 +34,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -351,22 +350,18 @@ final class RunningNode implements HostProgram {
     }
 
     @Override
-    public Map<String, Object> observations() {
+    public MemberObservations observations() {
         PostgresManager manager = configs.server().manager();
-        Map<String, Object> all =
-                new HashMap<>(manager == null ? Map.of() : manager.observations());
-        all.putAll(rehearsals.observations());
+        MemberObservations server =
+                manager == null ? MemberObservations.NONE : manager.observations();
         List<String> transitional = TransitionCheck.settings(live.local());
-        if (!transitional.isEmpty()) {
-            all.put(MemberObservations.TRANSITIONAL_SETTINGS, String.join(", ", transitional));
-        }
-        String checking = postgres.checking();
-        if (checking != null) {
-            all.put("upgrade_check", checking);
-        }
-
-        all.put("dcs_voter", live.local().storeListenSetting().isPresent());
-        return all;
+        return rehearsals
+                .addTo(server.toBuilder())
+                .transitionalSettings(
+                        transitional.isEmpty() ? null : String.join(", ", transitional))
+                .upgradeCheck(postgres.checking())
+                .dcsVoter(live.local().storeListenSetting().isPresent())
+                .build();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.tamada.pg;
 
+import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
@@ -34,7 +35,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -263,7 +263,10 @@ public final class PostgresManager implements PostgresControl {
 
     /// Returns what the periodic checks of the running server have seen, for
     /// `HostProgram.observations`.
-    public Map<String, Object> observations() {
+    ///
+    /// @hidden
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    public MemberObservations observations() {
         return parts.probes.observations();
     }
 
@@ -279,7 +282,7 @@ public final class PostgresManager implements PostgresControl {
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     public boolean wasPasswordRejected() {
-        return probes.wasPasswordRejected();
+        return parts.probes.wasPasswordRejected();
     }
 
     @Override

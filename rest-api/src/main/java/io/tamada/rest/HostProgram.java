@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import java.time.Duration;
@@ -85,8 +86,11 @@ public interface HostProgram {
     /// Returns the evidence for the verdict that only the host has, which is published as
     /// `tamada.observed`. Without it, the verdict makes no promise that depends on it. Must not
     /// block.
-    default Map<String, Object> observations() {
-        return Map.of();
+    ///
+    /// @hidden
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    default MemberObservations observations() {
+        return MemberObservations.NONE;
     }
 
     /// Returns the number of queued log records.

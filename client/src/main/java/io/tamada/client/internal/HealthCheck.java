@@ -9,7 +9,6 @@ import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.FailoverOutlook;
 import io.tamada.dcs.health.internal.HealthReasons;
 import io.tamada.dcs.peer.ClockSkew;
-import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.limits.Sizes;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
@@ -168,8 +167,8 @@ public record HealthCheck(
                             "the leader runs without fencing, so a killed or frozen agent can cause split-brain",
                             "run tamada doctor on that member"));
         }
-        if (facts.report().observed(MemberObservations.TRANSITIONAL_SETTINGS)
-                instanceof String names) {
+        String names = facts.report().observed().transitionalSettings();
+        if (names != null) {
             found.add(
                     Verdict.warning(
                             facts.name(),

@@ -112,8 +112,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Whether the other member is connected to this one, lacks WAL and acknowledges nothing.
     public boolean seesStalled(MemberName other) {
-        return observed(MemberObservations.STALLED_STANDBYS) instanceof List<?> names
-                && names.contains(other.value());
+        return observed().stalledStandbys().contains(other.value());
     }
 
     /// Whether this member streams WAL to the other.
@@ -175,7 +174,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     /// Returns the running long task or upgrade check with its progress; null for none.
     public @Nullable String work() {
         if (task() == null) {
-            return observed("upgrade_check") instanceof String step ? step : null;
+            return observed().upgradeCheck();
         }
         String detail = text(own(), "task_detail");
         return detail == null ? task() : task() + ", " + detail;
@@ -252,9 +251,11 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                 .collect(Collectors.toSet());
     }
 
-    /// Returns one observation; null if the member does not report it.
-    public @Nullable Object observed(String name) {
-        return own().get(OBSERVED) instanceof Map<?, ?> all ? all.get(name) : null;
+    /// Returns the member's evidence for the verdict.
+    public MemberObservations observed() {
+        return own().get(OBSERVED) instanceof Map<?, ?> all
+                ? MemberObservations.parse(all)
+                : MemberObservations.NONE;
     }
 
     /// Returns why the standby holds back its replay on purpose; null if it does not.
@@ -263,14 +264,13 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                 && Boolean.TRUE.equals(xlog.get("paused"))) {
             return "its replay is paused";
         }
-        return observed("recovery_min_apply_delay") instanceof String delay
-                ? "recovery_min_apply_delay is " + delay
-                : null;
+        String delay = observed().applyDelay();
+        return delay == null ? null : "recovery_min_apply_delay is " + delay;
     }
 
     /// Whether the last check with this name has completed.
     public boolean hasChecked(String name) {
-        return observed("checked") instanceof List<?> names && names.contains(name);
+        return observed().checked().contains(name);
     }
 
     /// Returns the fields that are in the member key too.

@@ -1,7 +1,7 @@
 package io.tamada.node.rehearsal;
 
 import io.tamada.dcs.health.MemberReport;
-import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.dcs.peer.MemberObservations.Rehearsed;
 import io.tamada.dcs.peer.Rehearsal;
 import io.tamada.dcs.peer.Rehearsal.Route;
 import io.tamada.ha.HaStatus;
@@ -18,12 +18,12 @@ import io.tamada.pg.source.ExpectedServer;
 import io.tamada.pg.source.LoginRehearsal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -48,17 +48,17 @@ final class PeerRehearsal {
     private MemberReport report = MemberReport.unreachable("not queried");
 
     /// A server that has just started reports none.
-    private Object accessVersion = "";
+    private String accessVersion = "";
 
     PeerRehearsal(PeerRoutes routes) {
         this.routes = routes;
         trials.put(Route.STATUS, new Trial(Route.STATUS));
     }
 
-    Map<String, Object> document() {
-        Map<String, Object> document = new TreeMap<>();
-        trials.forEach((route, trial) -> document.put(route.code(), trial.document()));
-        return document;
+    Map<Route, Rehearsed> results() {
+        Map<Route, Rehearsed> results = new EnumMap<>(Route.class);
+        trials.forEach((route, trial) -> results.put(route, trial.result()));
+        return results;
     }
 
     /// Tries the routes that are needed and due.
@@ -123,13 +123,12 @@ final class PeerRehearsal {
         PeerRoutes.Status status = routes.status(peer, cached);
         report = status.report();
         accessVersion =
-                Objects.requireNonNullElse(
-                        report.observed(MemberObservations.ACCESS_VERSION), accessVersion);
+                Objects.requireNonNullElse(report.observed().accessVersion(), accessVersion);
         return status.outcome();
     }
 
     private String configuredAt() {
-        return Objects.toString(report.observed(MemberObservations.CONFIGURED_AT), "");
+        return Objects.toString(report.observed().configuredAt(), "");
     }
 
     private void logIn(Own own, MemberStatus member, Peer peer) throws InterruptedException {

@@ -1,6 +1,8 @@
 package io.tamada.node.rehearsal;
 
 import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.dcs.peer.MemberObservations.Rehearsed;
+import io.tamada.dcs.peer.Rehearsal.Route;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.Subscription;
@@ -158,15 +160,11 @@ public final class Rehearsals implements AutoCloseable {
         changed();
     }
 
-    /// Returns the fields for the status document.
-    public Map<String, Object> observations() {
-        Map<String, Object> results = new TreeMap<>();
-        peers.forEach((name, rehearsal) -> results.put(name.value(), rehearsal.document()));
-        return Map.of(
-                MemberObservations.CONFIGURED_AT,
-                configuredAt.toString(),
-                MemberObservations.REHEARSALS,
-                results);
+    /// Adds the fields for the status document.
+    public MemberObservations.Builder addTo(MemberObservations.Builder observations) {
+        Map<String, Map<Route, Rehearsed>> results = new TreeMap<>();
+        peers.forEach((name, rehearsal) -> results.put(name.value(), rehearsal.results()));
+        return observations.configuredAt(configuredAt.toString()).rehearsals(results);
     }
 
     @Override

@@ -1,12 +1,10 @@
 package io.tamada.node.rehearsal;
 
-import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.dcs.peer.MemberObservations.Rehearsed;
 import io.tamada.dcs.peer.Rehearsal;
 import io.tamada.dcs.peer.Rehearsal.Route;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /// Decides when one route to one member is tried, and which result is published.
 final class Trial {
@@ -51,13 +49,10 @@ final class Trial {
         return published;
     }
 
-    /// Returns the JSON form, which says for which configuration of the other member it holds.
-    synchronized Map<String, String> document() {
-        Map<String, String> document = new TreeMap<>(published.document());
-        if (!tried.configuredAt().isEmpty()) {
-            document.put(MemberObservations.CONFIGURED_AT, tried.configuredAt());
-        }
-        return document;
+    /// Returns the result, and for which configuration of the other member it holds.
+    synchronized Rehearsed result() {
+        return new Rehearsed(
+                published, tried.configuredAt().isEmpty() ? null : tried.configuredAt());
     }
 
     synchronized boolean isDue(Circumstances current, long now) {

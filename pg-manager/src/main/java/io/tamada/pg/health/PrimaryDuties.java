@@ -1,29 +1,23 @@
 package io.tamada.pg.health;
 
-import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import java.sql.SQLException;
-import java.util.Map;
 
 /// Reads what a running server would do as the primary, so that the verdict can compare members
 /// whose own files differ.
-final class PrimaryDuties {
-    private PrimaryDuties() {}
+record PrimaryDuties(boolean archives, boolean offersTls) {
 
-    static Map<String, Boolean> of(ServerSettings settings, KeptSession sql) throws SQLException {
+    static PrimaryDuties of(ServerSettings settings, KeptSession sql) throws SQLException {
         // A promotion cannot change archive_mode.
         boolean archives =
                 !running(sql, "archive_mode").equals("off")
                         && !(asPrimary(settings, sql, "archive_command")
                                         + asPrimary(settings, sql, "archive_library"))
                                 .isBlank();
-        return Map.of(
-                MemberObservations.ARCHIVES,
-                archives,
-                MemberObservations.OFFERS_TLS,
-                Values.bool(asPrimary(settings, sql, "ssl")).orElse(false));
+        return new PrimaryDuties(
+                archives, Values.bool(asPrimary(settings, sql, "ssl")).orElse(false));
     }
 
     private static String asPrimary(ServerSettings settings, KeptSession sql, String name)

@@ -1,5 +1,6 @@
 package io.tamada.pg.health;
 
+import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Problem;
@@ -14,9 +15,7 @@ import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -147,11 +146,9 @@ public final class Probes {
     }
 
     /// Returns what the periodic checks of the running server have seen.
-    public Map<String, Object> observations() {
-        Map<String, Object> all =
-                new TreeMap<>(
-                        readBack.observations(isPrimary && !answers.hasAsynchronousDefaults()));
-        all.putAll(replay.observations());
-        return all;
+    public MemberObservations observations() {
+        return readBack.observations(isPrimary && !answers.hasAsynchronousDefaults()).toBuilder()
+                .backlog(replay.backlog())
+                .build();
     }
 }

@@ -1,12 +1,12 @@
 package io.tamada.pg.health;
 
-import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.dcs.peer.MemberObservations.Backlog;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Estimates how long a standby would need to replay the WAL that it has received. The rate is
 /// measured only while there is a backlog, because replay is otherwise as slow as the primary.
@@ -24,7 +24,7 @@ public final class ReplayTime {
     /// The samples of the present backlog, of which only the first may be older than the window.
     private final Deque<Sample> samples = new ArrayDeque<>();
 
-    private volatile Map<String, Object> observations = Map.of();
+    private volatile @Nullable Backlog backlog;
 
     /// Called by one thread at a time.
     ///
@@ -35,7 +35,7 @@ public final class ReplayTime {
                 || standby.replayPaused()
                 || standby.received().minus(standby.replayed()) < BACKLOG_MIN) {
             samples.clear();
-            observations = Map.of();
+            backlog = null;
             return;
         }
         if (samples.isEmpty()) {
@@ -60,16 +60,11 @@ public final class ReplayTime {
                 nowNanos - first.nanos() < WINDOW.toNanos()
                         ? 0
                         : samples.stream().mapToLong(Sample::seconds).min().orElse(0);
-        observations =
-                Map.of(
-                        MemberObservations.REPLAY_SECONDS,
-                        seconds,
-                        MemberObservations.LASTING_REPLAY_SECONDS,
-                        lasting);
+        backlog = new Backlog(seconds, lasting);
     }
 
-    /// Returns nothing without a backlog.
-    public Map<String, Object> observations() {
-        return observations;
+    /// Returns null without a backlog.
+    public @Nullable Backlog backlog() {
+        return backlog;
     }
 }

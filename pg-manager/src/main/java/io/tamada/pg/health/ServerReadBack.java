@@ -27,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +78,7 @@ public final class ServerReadBack {
     private volatile List<String> asynchronous = List.of();
     private volatile List<Problem> expiring = List.of();
     private volatile List<Problem> trusted = List.of();
-    private volatile Map<String, Boolean> duties = Map.of();
+    private volatile @Nullable PrimaryDuties duties;
 
     /// Empty on a primary, and on a standby that replays at once.
     private volatile String applyDelay = "";
@@ -164,7 +163,8 @@ public final class ServerReadBack {
     private void check(Subject checked, int version, @Nullable Upstream upstream) {
         Map<String, Check> checks = new LinkedHashMap<>();
         checks.put(
-                "synchronous_commit", () -> asynchronous = sql.call(CommitDurability::exceptions));
+                MemberObservations.COMMIT_CHECK,
+                () -> asynchronous = sql.call(CommitDurability::exceptions));
         conditions.forEach((condition, found) ->
                 checks.put(
                         condition.code.id(),
@@ -179,7 +179,7 @@ public final class ServerReadBack {
                 AlarmCode.CERTIFICATE_EXPIRED.id(),
                 () -> expiring = certificates.check(checked.settings(), sql, logins, time.wall()));
         checks.put(APPLY_DELAY, () -> applyDelay = checked.primary() ? "" : applyDelay(version));
-        checks.put(MemberObservations.ACCESS_VERSION, () -> readAccessVersion());
+        checks.put("access_version", () -> readAccessVersion());
         checks.put("primary_duties", () -> duties = PrimaryDuties.of(checked.settings(), sql));
         Map<String, String> errors = new LinkedHashMap<>();
         try {
@@ -268,29 +268,25 @@ public final class ServerReadBack {
     ///
     /// @param noDefaults whether the last probe has ruled out a default of a role or a database,
     ///   which settles that question before the first check
-    public synchronized Map<String, Object> observations(boolean noDefaults) {
-        if (observed.isEmpty() && noDefaults) {
-            return new TreeMap<>(
-                    Map.of(
-                            "checked",
-                            List.of("synchronous_commit"),
-                            "asynchronous_commit",
-                            List.of()));
-        }
+    public synchronized MemberObservations observations(boolean noDefaults) {
+        MemberObservations.Builder all = MemberObservations.builder();
         if (observed.isEmpty()) {
-            return Map.of();
+            return noDefaults
+                    ? all.checked(List.of(MemberObservations.COMMIT_CHECK))
+                            .asynchronousCommit(List.of())
+                            .build()
+                    : MemberObservations.NONE;
         }
-        Map<String, Object> all =
-                new TreeMap<>(Map.of("checked", observed, "asynchronous_commit", asynchronous));
-        all.put(MemberObservations.ACCESS_VERSION, accessVersion);
-        all.putAll(duties);
-        if (!stalled.isEmpty()) {
-            all.put(MemberObservations.STALLED_STANDBYS, stalled);
+        PrimaryDuties known = duties;
+        if (known != null) {
+            all.archives(known.archives()).offersTls(known.offersTls());
         }
-        if (!applyDelay.isEmpty()) {
-            all.put(APPLY_DELAY, applyDelay);
-        }
-        return all;
+        return all.checked(observed)
+                .asynchronousCommit(asynchronous)
+                .accessVersion(accessVersion)
+                .stalledStandbys(stalled)
+                .applyDelay(applyDelay.isEmpty() ? null : applyDelay)
+                .build();
     }
 
     /// Whether the standby was last seen with a `recovery_min_apply_delay`.

@@ -61,8 +61,8 @@ class UsersSettingsTest extends ServerFixture {
         Files.createFile(site);
         standby.succeed(start);
         for (TestServer server : List.of(primary, standby)) {
-            server.await("the check", _ -> server.manager.observations().containsKey("archives"));
-            assertThat(server.manager.observations())
+            server.await("the check", _ -> server.manager.observations().archives() != null);
+            assertThat(server.manager.observations().document())
                     .containsEntry("archives", server.equals(primary))
                     .containsEntry("offers_tls", false);
         }

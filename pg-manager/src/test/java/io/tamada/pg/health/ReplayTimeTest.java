@@ -2,6 +2,7 @@ package io.tamada.pg.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.peer.MemberObservations.Backlog;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PendingRestart;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ReplayTimeTest {
@@ -26,7 +28,7 @@ class ReplayTimeTest {
 
     private final ReplayTime time = new ReplayTime();
 
-    private Map<String, Object> at(
+    private @Nullable Backlog at(
             int second, long receivedMegabytes, long replayedMegabytes, boolean heldBack) {
         time.update(
                 new LocalPostgres.Standby(
@@ -40,19 +42,15 @@ class ReplayTimeTest {
                         null),
                 heldBack,
                 Duration.ofSeconds(second).toNanos());
-        return time.observations();
+        return time.backlog();
     }
 
     @Test
     void aBacklogCountsAsLastingAfterHalfAMinute() {
-        assertThat(at(0, 200, 0, false)).isEmpty();
-        assertThat(at(10, 200, 20, false))
-                .containsEntry("replay_seconds", 90L)
-                .containsEntry("lasting_replay_seconds", 0L);
-        assertThat(at(30, 200, 60, false))
-                .containsEntry("replay_seconds", 70L)
-                .containsEntry("lasting_replay_seconds", 70L);
-        assertThat(at(40, 200, 200, false)).isEmpty();
+        assertThat(at(0, 200, 0, false)).isNull();
+        assertThat(at(10, 200, 20, false)).isEqualTo(new Backlog(90, 0));
+        assertThat(at(30, 200, 60, false)).isEqualTo(new Backlog(70, 70));
+        assertThat(at(40, 200, 200, false)).isNull();
     }
 
     @Test
@@ -61,15 +59,13 @@ class ReplayTimeTest {
             var _ = at(second, 10L * second + 2, 10L * second, false);
         }
 
-        assertThat(at(60, 900, 600, false))
-                .containsEntry("replay_seconds", 30L)
-                .containsEntry("lasting_replay_seconds", 0L);
+        assertThat(at(60, 900, 600, false)).isEqualTo(new Backlog(30, 0));
     }
 
     @Test
     void aReplayThatIsHeldBackHasNoRate() {
         var _ = at(0, 200, 0, true);
 
-        assertThat(at(60, 200, 0, true)).isEmpty();
+        assertThat(at(60, 200, 0, true)).isNull();
     }
 }

@@ -187,10 +187,7 @@ class ServerReadBackTest extends ServerFixture {
                     time.advance(Duration.ofMinutes(1));
                     readBack(instance).update(seen);
                     return List.of(scopes)
-                            .equals(
-                                    readBack(instance)
-                                            .observations(false)
-                                            .get("asynchronous_commit"));
+                            .equals(readBack(instance).observations(false).asynchronousCommit());
                 });
     }
 
@@ -315,7 +312,7 @@ class ServerReadBackTest extends ServerFixture {
         server.bootstrap();
         var _ = server.primary();
 
-        assertThat(server.manager.observations()).containsEntry("asynchronous_commit", List.of());
+        assertThat(server.manager.observations().asynchronousCommit()).isEmpty();
     }
 
     @Test
@@ -325,7 +322,7 @@ class ServerReadBackTest extends ServerFixture {
         server.sql("ALTER FUNCTION pg_size_bytes RENAME TO hidden");
         PostgresInstance instance = server.site();
         assertThat(await(server, instance, "check_failed")).contains("slot_retains_wal");
-        assertThat(readBack(instance).observations(false).toString())
+        assertThat(readBack(instance).observations(false).checked())
                 .contains("archiving_failed")
                 .doesNotContain("slot_retains_wal");
         instance.sql.close();

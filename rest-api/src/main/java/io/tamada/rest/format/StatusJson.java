@@ -2,6 +2,7 @@ package io.tamada.rest.format;
 
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.dcs.peer.UpgradeIdentifiers;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.LocalPostgres;
@@ -18,7 +19,6 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the status document, which other members also use to evaluate this member. Has no side
@@ -88,12 +88,13 @@ public final class StatusJson {
         if (!absent.isEmpty()) {
             own.put(MemberReport.ABSENT, absent);
         }
-        Map<String, Object> observed = new TreeMap<>(program.observations());
-        if (!observed.isEmpty()) {
+        MemberObservations observed = program.observations();
+        if (!observed.equals(MemberObservations.NONE)) {
             if (status.postgres() instanceof LocalPostgres.Primary primary) {
-                observed.put("synchronous_commit", primary.synchronousCommit());
+                observed =
+                        observed.toBuilder().synchronousCommit(primary.synchronousCommit()).build();
             }
-            own.put(MemberReport.OBSERVED, observed);
+            own.put(MemberReport.OBSERVED, observed.document());
         }
         doc.put("tamada", own);
         return doc;

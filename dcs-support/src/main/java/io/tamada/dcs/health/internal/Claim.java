@@ -2,6 +2,7 @@ package io.tamada.dcs.health.internal;
 
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberName;
@@ -127,12 +128,14 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
             }
         }
         MemberReport leader = leader(facts);
-        if (leader.observed("synchronous_commit") instanceof String level) {
+        MemberObservations observed = leader.observed();
+        String level = observed.synchronousCommit();
+        if (level != null) {
             if (level.equals("local") || level.equals("off")) {
                 return new Claim(id, false, "synchronous_commit is " + level + " on the leader");
             }
-            if (leader.hasChecked("synchronous_commit")
-                    && leader.observed("asynchronous_commit") instanceof List<?> scopes) {
+            List<String> scopes = observed.asynchronousCommit();
+            if (leader.hasChecked(MemberObservations.COMMIT_CHECK) && scopes != null) {
                 return scopes.isEmpty()
                         ? new Claim(
                                 id,
@@ -158,7 +161,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                 MemberReport leader = leader(facts);
                 boolean votes =
                         leader.problem() == null
-                                && !Boolean.FALSE.equals(leader.observed("dcs_voter"));
+                                && !Boolean.FALSE.equals(leader.observed().dcsVoter());
                 long left =
                         all.stream().filter(StoreServers.Server::heard).count() - (votes ? 1 : 0);
                 int majority = all.size() / 2 + 1;

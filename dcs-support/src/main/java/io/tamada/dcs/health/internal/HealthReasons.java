@@ -19,6 +19,7 @@ import io.tamada.ha.upgrade.UpgradeRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Finds everything that keeps a cluster from being healthy.
@@ -236,17 +237,21 @@ public final class HealthReasons {
             duty(
                     name,
                     leader,
-                    MemberObservations.ARCHIVES,
+                    MemberObservations::archives,
                     "archive WAL",
                     "archive_mode and archive_command");
-            duty(name, leader, MemberObservations.OFFERS_TLS, "offer TLS", "ssl");
+            duty(name, leader, MemberObservations::offersTls, "offer TLS", "ssl");
         }
     }
 
     private void duty(
-            MemberName name, MemberName leader, String observation, String what, String settings) {
-        if (Boolean.TRUE.equals(facts.report(leader).observed(observation))
-                && Boolean.FALSE.equals(facts.report(name).observed(observation))) {
+            MemberName name,
+            MemberName leader,
+            Function<MemberObservations, @Nullable Boolean> does,
+            String what,
+            String settings) {
+        if (Boolean.TRUE.equals(does.apply(facts.report(leader).observed()))
+                && Boolean.FALSE.equals(does.apply(facts.report(name).observed()))) {
             add(
                     name,
                     LACKS_SETTING,

@@ -1,7 +1,7 @@
 package io.tamada.dcs.health.internal;
 
 import io.tamada.dcs.health.ClusterHealth;
-import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.dcs.peer.MemberObservations.Rehearsed;
 import io.tamada.dcs.peer.Rehearsal;
 import io.tamada.dcs.peer.Rehearsal.Route;
 import io.tamada.ha.model.AlarmCode;
@@ -59,8 +59,8 @@ public final class RehearsedRoutes {
         this.facts = facts;
         Set<MemberName> members = facts.view().members().keySet();
         for (MemberName from : members) {
-            if (facts.report(from).observed(MemberObservations.REHEARSALS)
-                    instanceof Map<?, ?> all) {
+            Map<String, Map<Route, Rehearsed>> all = facts.report(from).observed().rehearsals();
+            if (all != null) {
                 members.stream()
                         .filter(to -> !to.equals(from) && facts.report(to).problem() == null)
                         .forEach(to -> read(from, to, all.get(to.value())));
@@ -70,26 +70,23 @@ public final class RehearsedRoutes {
         }
     }
 
-    private void read(MemberName from, MemberName to, @Nullable Object document) {
-        if (!(document instanceof Map<?, ?> routes)) {
+    private void read(MemberName from, MemberName to, @Nullable Map<Route, Rehearsed> routes) {
+        if (routes == null) {
             pending.add(new Entry(from, to, Route.STATUS, Rehearsal.PENDING));
             return;
         }
-        for (Route route : Route.values()) {
-            if (routes.get(route.code()) instanceof Map<?, ?> fields) {
-                Entry entry = new Entry(from, to, route, Rehearsal.parse(fields));
-                if (entry.outcome().hasFailed()
-                        && (!route.isLogin() || HealthFacts.isRunning(facts.report(to)))) {
-                    failed.add(entry);
-                } else if (entry.outcome().result() != Rehearsal.Result.OK) {
-                    pending.add(entry);
-                } else if (fields.get(MemberObservations.CONFIGURED_AT) instanceof String tried
-                        && !tried.equals(
-                                facts.report(to).observed(MemberObservations.CONFIGURED_AT))) {
-                    outdated.add(entry);
-                }
+        String configuredAt = facts.report(to).observed().configuredAt();
+        routes.forEach((route, tried) -> {
+            Entry entry = new Entry(from, to, route, tried.outcome());
+            if (entry.outcome().hasFailed()
+                    && (!route.isLogin() || HealthFacts.isRunning(facts.report(to)))) {
+                failed.add(entry);
+            } else if (entry.outcome().result() != Rehearsal.Result.OK) {
+                pending.add(entry);
+            } else if (tried.configuredAt() != null && !tried.configuredAt().equals(configuredAt)) {
+                outdated.add(entry);
             }
-        }
+        });
     }
 
     public boolean fails(MemberName from, MemberName to, Route route) {
