@@ -325,6 +325,17 @@ class ArchitectureTest {
     }
 
     @Test
+    void theIdentityInACertificateIsIndependentOfTls() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.tamada.dcs.identity")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.tamada.dcs.tls")
+                .check(code("dcs-support"));
+    }
+
+    @Test
     void onlyTheAgentReachesTheMachinery() {
         DescribedPredicate<JavaClass> agent =
                 DescribedPredicate.describe(

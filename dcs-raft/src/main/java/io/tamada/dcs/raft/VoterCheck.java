@@ -1,9 +1,9 @@
 package io.tamada.dcs.raft;
 
-import io.tamada.dcs.identity.CertificateScope;
 import io.tamada.dcs.identity.CertificateScope.Purpose;
 import io.tamada.dcs.identity.HostNames;
 import io.tamada.dcs.raft.wire.Address;
+import io.tamada.dcs.tls.PemFiles;
 import io.tamada.dcs.tls.PemTls;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,7 +37,7 @@ final class VoterCheck {
     }
 
     private static Stream<String> purposes(Path file) {
-        return CertificateScope.read(file).stream()
+        return PemFiles.scope(file).stream()
                 .flatMap(scope -> Stream.of(Purpose.values()).filter(each -> !scope.allows(each)))
                 .map(purpose ->
                         "raft.certfile: the certificate in %s lacks the extended key usage %s, so the other nodes reject it; reissue the certificate with serverAuth and clientAuth"

@@ -1,15 +1,11 @@
 package io.tamada.dcs.identity;
 
-import io.tamada.dcs.tls.PemFiles;
-import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -37,18 +33,6 @@ public record CertificateScope(X509Certificate certificate) {
         @Override
         public String toString() {
             return text;
-        }
-    }
-
-    /// Reads the first certificate of a PEM file. Empty if there is none or the file is unusable,
-    /// which whatever loads it reports.
-    public static Optional<CertificateScope> read(Path file) {
-        try {
-            return PemFiles.certificates(file).getFirst() instanceof X509Certificate first
-                    ? Optional.of(new CertificateScope(first))
-                    : Optional.empty();
-        } catch (IOException _) {
-            return Optional.empty();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.dcs.tls;
 
+import io.tamada.dcs.identity.CertificateScope;
 import io.tamada.ha.model.internal.Errors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -11,12 +12,14 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Reads certificates and private keys from PEM files in OpenSSL's formats.
@@ -147,5 +150,17 @@ public final class PemFiles {
     private static byte[] wrapped(byte[] algorithm, byte[] key) {
         byte[] version = Der.encode(Der.INTEGER, new byte[] {0});
         return Der.encode(Der.SEQUENCE, version, algorithm, Der.encode(Der.OCTET_STRING, key));
+    }
+
+    /// Reads the first certificate of a PEM file. Empty if there is none or the file is unusable,
+    /// which whatever loads it reports.
+    public static Optional<CertificateScope> scope(Path file) {
+        try {
+            return certificates(file).getFirst() instanceof X509Certificate first
+                    ? Optional.of(new CertificateScope(first))
+                    : Optional.empty();
+        } catch (IOException _) {
+            return Optional.empty();
+        }
     }
 }

@@ -27,7 +27,7 @@ final class RenewalCheck {
     List<String> losses() {
         List<String> found = new ArrayList<>();
         for (Path file : files) {
-            CertificateScope now = CertificateScope.read(file).orElse(null);
+            CertificateScope now = PemFiles.scope(file).orElse(null);
             if (now != null) {
                 CertificateScope before = previous.put(file, now);
                 // A file of CAs can change its order.

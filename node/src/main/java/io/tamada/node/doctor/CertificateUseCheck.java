@@ -4,6 +4,7 @@ import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.dcs.identity.CertificateScope;
 import io.tamada.dcs.identity.CertificateScope.Purpose;
+import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.ConfigDocument;
 import java.nio.file.InvalidPathException;
@@ -156,7 +157,7 @@ final class CertificateUseCheck implements Check {
             }
             try {
                 String base = setting.equals(SERVER_FILE) ? text("postgresql.data_dir") : null;
-                return CertificateScope.read(Path.of(Objects.toString(base, "")).resolve(file));
+                return PemFiles.scope(Path.of(Objects.toString(base, "")).resolve(file));
             } catch (InvalidPathException _) {
                 return Optional.empty();
             }
