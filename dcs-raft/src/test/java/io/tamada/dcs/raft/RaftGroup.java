@@ -5,6 +5,7 @@ import io.tamada.dcs.KeyValueStore;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupSecret;
 import io.tamada.dcs.raft.wire.Network;
+import io.tamada.dcs.raft.wire.PartitionedNetwork;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.ConfigDocument;
@@ -34,7 +35,7 @@ final class RaftGroup implements AutoCloseable {
     private final Map<String, Object> timing;
     private final Map<Integer, Running> running = new ConcurrentHashMap<>();
 
-    record Running(RaftNode node, RaftStore store, Network network) {}
+    record Running(RaftNode node, RaftStore store, PartitionedNetwork network) {}
 
     RaftGroup(int size, Path folder) throws IOException {
         this(freeAddresses(size), folder);
@@ -138,7 +139,7 @@ final class RaftGroup implements AutoCloseable {
     }
 
     void start(int member, RaftSettings settings, Founding.Quorum quorum) {
-        Network network = RaftProvider.network(settings);
+        var network = new PartitionedNetwork(settings.protection());
         RaftNode node =
                 RaftNode.open(
                         settings,
@@ -177,7 +178,7 @@ final class RaftGroup implements AutoCloseable {
         return Objects.requireNonNull(running.get(member)).node();
     }
 
-    Network network(int member) {
+    PartitionedNetwork network(int member) {
         return Objects.requireNonNull(running.get(member)).network();
     }
 

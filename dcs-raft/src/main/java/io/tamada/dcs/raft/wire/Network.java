@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -22,12 +21,11 @@ import javax.net.ssl.SSLSocket;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
-/// Authenticates incoming and outgoing connections and turns them into links. Tests can partition
-/// the network here.
+/// Authenticates incoming and outgoing connections and turns them into links.
 ///
 /// With TLS, both sides present a certificate signed by the CA. Host names are not verified: the
 /// password proves that the peer belongs to the group.
-public final class Network {
+public class Network {
 
     /// The timeout for connecting and authenticating.
     static final int HANDSHAKE_MILLIS = 3_000;
@@ -37,10 +35,9 @@ public final class Network {
 
     private volatile Protection protection;
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
-    private volatile Predicate<Address> reachable = _ -> true;
+
     private volatile GroupId group = GroupId.NONE;
     private volatile Runnable foreignGroupMet = () -> {};
-    private volatile boolean listening = true;
 
     /// Creates a network.
     ///
@@ -82,9 +79,7 @@ public final class Network {
 
     /// A network with the same credentials and no group ID, as a client has.
     public Network asClient() {
-        Network client = new Network(protection);
-        client.reachable = reachable;
-        return client;
+        return new Network(protection);
     }
 
     /// Returns the group ID that the node at this address presents; [GroupId#NONE] if it is
@@ -119,9 +114,7 @@ public final class Network {
 
     /// Connects and authenticates.
     Link connect(Address to, int timeoutMillis) throws IOException {
-        if (!reachable.test(to)) {
-            throw new IOException("cut off");
-        }
+
         Protection now = protection;
         IOException rejection = null;
         for (Protection.Way way : now.ways()) {
@@ -159,9 +152,7 @@ public final class Network {
 
     /// Authenticates an incoming connection.
     Link accept(Socket accepted) throws IOException {
-        if (!listening) {
-            throw new IOException("cut off");
-        }
+
         Socket socket = accepted;
         accepted.setSoTimeout(HANDSHAKE_MILLIS);
         Protection now = protection;
@@ -218,20 +209,5 @@ public final class Network {
         links.removeIf(old -> !old.isOpen());
         links.add(link);
         return link;
-    }
-
-    /// For tests: closes all connections, limits outgoing connections to the matching addresses,
-    /// and rejects incoming ones unless `letIn`.
-    public void cut(Predicate<Address> stillReachable, boolean letIn) {
-        reachable = stillReachable;
-        listening = letIn;
-        links.forEach(Link::close);
-        links.clear();
-    }
-
-    /// For tests: undoes [#cut].
-    public void heal() {
-        reachable = _ -> true;
-        listening = true;
     }
 }

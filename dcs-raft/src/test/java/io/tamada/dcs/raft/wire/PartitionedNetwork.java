@@ -1,0 +1,69 @@
+package io.tamada.dcs.raft.wire;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/// A network that a test can cut and heal.
+public final class PartitionedNetwork extends Network {
+
+    private final Set<Link> open = ConcurrentHashMap.newKeySet();
+    private volatile Protection current;
+    private volatile Predicate<Address> reachable = _ -> true;
+    private volatile boolean listening = true;
+
+    public PartitionedNetwork(Protection protection) {
+        super(protection);
+        current = protection;
+    }
+
+    /// Closes all connections, limits outgoing connections to the matching addresses, and rejects
+    /// incoming ones unless `letIn`.
+    public void cut(Predicate<Address> stillReachable, boolean letIn) {
+        reachable = stillReachable;
+        listening = letIn;
+        open.forEach(Link::close);
+    }
+
+    public void heal() {
+        reachable = _ -> true;
+        listening = true;
+    }
+
+    @Override
+    public void protect(Protection changed) {
+        super.protect(changed);
+        current = changed;
+    }
+
+    @Override
+    public Network asClient() {
+        PartitionedNetwork client = new PartitionedNetwork(current);
+        client.reachable = reachable;
+        return client;
+    }
+
+    @Override
+    Link connect(Address to, int timeoutMillis) throws IOException {
+        if (!reachable.test(to)) {
+            throw new IOException("cut off");
+        }
+        return tracked(super.connect(to, timeoutMillis));
+    }
+
+    @Override
+    Link accept(Socket accepted) throws IOException {
+        if (!listening) {
+            throw new IOException("cut off");
+        }
+        return tracked(super.accept(accepted));
+    }
+
+    private Link tracked(Link link) {
+        open.removeIf(old -> !old.isOpen());
+        open.add(link);
+        return link;
+    }
+}
