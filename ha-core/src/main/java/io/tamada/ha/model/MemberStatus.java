@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param timeline null if unknown
 /// @param paused whether the member has entered maintenance mode
 /// @param extra the remaining fields, which are internal; methods such as [#software] offer them
+@SuppressWarnings("exports") // The type of `extra` is internal.
 public record MemberStatus(
         MemberName name,
         @Nullable String connUrl,
