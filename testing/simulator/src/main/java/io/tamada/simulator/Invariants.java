@@ -1,5 +1,9 @@
 package io.tamada.simulator;
 
+import io.tamada.simulator.invariant.VerifiedCopiesWork;
+import io.tamada.simulator.invariant.NeededSlotsStay;
+import io.tamada.simulator.invariant.ConsumerSkipsNothing;
+import io.tamada.simulator.invariant.CommitsAreReleased;
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.invariant.ArchiveDelaysNoStream;
 import io.tamada.simulator.invariant.ArchiveStaysRestorable;
@@ -52,7 +56,11 @@ public final class Invariants {
                         new BeliefsAreChecked(judgement),
                         new PromotionReadsArchive(judgement),
                         new NoConfirmedCommitLost(judgement),
-                        new OneBootstrap(judgement),
+                        new CommitsAreReleased(judgement),
+ new ConsumerSkipsNothing(judgement),
+ new NeededSlotsStay(judgement, setup::tagsOf),
+ new VerifiedCopiesWork(judgement),
+ new OneBootstrap(judgement),
                         new ServingPrimaryStays(judgement, faults::isQuiet),
                         new WaitsEnd(judgement),
                         new BystandersStay(judgement),

@@ -164,6 +164,7 @@ public final class Mutants {
         all.addAll(WaitingMutants.all());
         all.addAll(RelaxedMutants.all());
         all.addAll(ReplicationMutants.all());
+        all.addAll(SlotMutants.all());
         all.addAll(ArchiveMutants.all());
         all.addAll(StopMutants.all());
         return List.copyOf(all);

@@ -1,5 +1,6 @@
 package io.tamada.simulator;
 
+import io.tamada.simulator.world.Subscriber;
 import io.tamada.ha.model.MemberName;
 import io.tamada.simulator.baton.BatonScheduler;
 import io.tamada.simulator.fault.Fault;
@@ -49,6 +50,9 @@ public final class Simulation {
     /// commits.
     private static final Set<Long> BUSY = Set.of(1L, 4L, 9L);
 
+    /// Two in ten have a logical consumer, and checkpoints that hold back commits.
+    private static final Set<Long> SUBSCRIBED = Set.of(1L, 6L);
+
     private static final Weight WEIGHT = new Weight(2000, 1 << 20, 1L << 30);
 
     /// How long the holder of the lease may take to accept writes while the archive is silent. One
@@ -85,9 +89,9 @@ public final class Simulation {
     public Simulation(long seed, Wishes wishes, double hours, Variant variant, Story story) {
         this.seed = seed;
         SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 1);
-        this.setup =
-                ClusterSetup.draw(
-                        random, seed % STANDBY_ONE_IN == 0 ? wishes.asStandbyCluster() : wishes);
+        boolean subscribed = SUBSCRIBED.contains(seed % STANDBY_ONE_IN);
+        Wishes all = subscribed ? wishes.with("slots", Subscriber.SETTING) : wishes;
+        this.setup = ClusterSetup.draw(random, seed % STANDBY_ONE_IN == 0 ? all.asStandbyCluster() : all);
         this.lengthNanos = (long) ((hours == 0 ? setup.hours() : hours) * HOUR);
         this.scheduler = new BatonScheduler(random.nextLong());
         this.world = new World(scheduler, setup.guarded(), story);
@@ -102,6 +106,10 @@ public final class Simulation {
         }
         if (BUSY.contains(seed % STANDBY_ONE_IN)) {
             world.useWeight(WEIGHT);
+        }
+        if (subscribed) {
+            world.useSubscriber();
+            world.useSlowCheckpointer();
         }
         Invariants.watch(world, judgement, faults, setup);
         this.liveness = new Liveness(world, clients, judgement, operators, setup);

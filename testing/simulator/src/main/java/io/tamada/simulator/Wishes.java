@@ -21,8 +21,12 @@ public record Wishes(int members, Map<String, Object> settings) {
 
     /// Adds the setting that makes it a standby cluster.
     Wishes asStandbyCluster() {
+        return with("standby_cluster", SourceCluster.SETTING);
+    }
+
+    Wishes with(String setting, Object value) {
         Map<String, Object> all = new TreeMap<>(settings);
-        all.put("standby_cluster", SourceCluster.SETTING);
+        all.put(setting, value);
         return new Wishes(members, all);
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.simulator;
 
+import io.tamada.simulator.world.Subscriber;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.HaNode;
@@ -162,6 +163,14 @@ final class Scenario {
 
     void useWeight(Weight weight) {
         world.useWeight(weight);
+    }
+
+    Subscriber useSubscriber() {
+        return world.useSubscriber();
+    }
+
+    void useSlowCheckpointer() {
+        world.useSlowCheckpointer();
     }
 
     /// Blocks the calling thread of an agent for the rest of the test.

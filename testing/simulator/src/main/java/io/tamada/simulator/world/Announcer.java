@@ -63,6 +63,21 @@ record Announcer(List<WorldObserver> observers) implements WorldObserver {
     }
 
     @Override
+    public void droppingSlot(PostgresServer server, String name) {
+        observers.forEach(o -> o.droppingSlot(server, name));
+    }
+
+    @Override
+    public void decoding(PostgresServer server, long requested, long confirmed) {
+        observers.forEach(o -> o.decoding(server, requested, confirmed));
+    }
+
+    @Override
+    public void copyVerified(PostgresServer standby, Slot copy, PostgresServer leader) {
+        observers.forEach(o -> o.copyVerified(standby, copy, leader));
+    }
+
+    @Override
     public void stopsServing(PostgresServer server) {
         observers.forEach(o -> o.stopsServing(server));
     }

@@ -1,5 +1,7 @@
 package io.tamada.simulator.world;
 
+import java.util.TreeMap;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -23,6 +25,9 @@ public final class Branch {
 
     /// The checkpoints that were requested. Nothing is written while they run.
     private final TreeSet<Long> checkpoints = new TreeSet<>();
+
+    /// For each run of vacuum, by position: the transaction before which catalog rows are removed.
+    private final TreeMap<Long, Long> vacuums = new TreeMap<>();
 
     /// @param promotedAt the wall-clock time of the promotion in microseconds; 0 if there was none
     Branch(
@@ -88,6 +93,21 @@ public final class Branch {
         return own != null
                 ? own
                 : before == null ? 0 : before.lastCheckpoint(Math.min(position, forkAt));
+    }
+
+    void vacuum(long position, long horizon) {
+        Map.Entry<Long, Long> last = lastVacuum(position);
+        if (last == null || horizon > last.getValue()) {
+            vacuums.put(position, horizon);
+        }
+    }
+
+    /// Returns the position and horizon of the last run that removed rows in the prefix that ends
+    /// here at this position; null if there is none.
+    Map.@Nullable Entry<Long, Long> lastVacuum(long position) {
+        Map.Entry<Long, Long> own = vacuums.floorEntry(position);
+        Branch before = parent();
+        return own != null || before == null ? own : before.lastVacuum(Math.min(position, forkAt));
     }
 
     /// The highest acknowledged commit on this branch that has not been found lost; -1 if none.

@@ -68,8 +68,10 @@ public final class DataDirectory {
     /// The redo point at the last removal of WAL.
     long redo;
 
-    /// Physical replication slots and their `restart_lsn`.
-    final TreeMap<String, Lsn> slots = new TreeMap<>();
+    final TreeMap<String, Slot> slots = new TreeMap<>();
+
+    /// `hot_standby_feedback`.
+    boolean feedback;
 
     SlotRecord slotRecord = SlotRecord.EMPTY;
 
@@ -100,6 +102,8 @@ public final class DataDirectory {
         origin = source.origin;
         conf = source.conf;
         started = null;
+        slots.clear();
+        slotRecord = source.slotRecord;
         position = source.position;
         checkpoint = source.position;
         redo = source.redo;

@@ -1,5 +1,8 @@
 package io.tamada.simulator.world;
 
+import io.tamada.ha.model.SlotFacts;
+import java.util.function.Supplier;
+import java.util.Map;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
@@ -16,11 +19,11 @@ import java.util.List;
 /// Builds the agent's observation of a simulated server.
 final class Looks {
 
-    private static final int VERSION = 170_002;
+    static final int VERSION = 170_002;
 
     private Looks() {}
 
-    static LocalPostgres of(PostgresServer server, Duration inPhase, LocalPostgres stopped) {
+    static LocalPostgres of(PostgresServer server, Duration inPhase, LocalPostgres stopped, Supplier<Map<String, SlotFacts>> slots) {
         return switch (server.phase()) {
             case DOWN -> stopped;
             case STARTING ->
@@ -29,14 +32,14 @@ final class Looks {
                             !server.wasPrimary(),
                             server.data().upstream,
                             inPhase);
-            case STANDBY, PROMOTING -> standby(server);
-            case PRIMARY -> primary(server);
+            case STANDBY, PROMOTING -> standby(server, slots.get());
+            case PRIMARY -> primary(server, slots.get());
             case STOPPING ->
                     new LocalPostgres.Stopping(server.data().control(), server.wasPrimary());
         };
     }
 
-    private static LocalPostgres.Server facts(PostgresServer server) {
+    private static LocalPostgres.Server facts(PostgresServer server, Map<String, SlotFacts> slots) {
         DataDirectory data = server.data();
         SyncNames names = server.syncNames();
         List<Replication> streaming = server.streaming();
@@ -64,17 +67,17 @@ final class Looks {
                 true,
                 PendingRestart.NONE,
                 senders,
-                Slots.of(server));
+                slots);
     }
 
-    private static LocalPostgres.Standby standby(PostgresServer server) {
+    private static LocalPostgres.Standby standby(PostgresServer server, Map<String, SlotFacts> slots) {
         DataDirectory data = server.data();
         Replication source = server.source();
         boolean streams = source != null && source.isOpenAtStandby();
         Lsn position = Lsn.of(data.position);
         boolean replays = server.replay().isAtOwnWal() || server.recovery().hidesEndOfReplay();
         return new LocalPostgres.Standby(
-                facts(server),
+                facts(server, slots),
                 replays ? Lsn.ZERO : position,
                 Lsn.of(server.replay().position()),
                 null,
@@ -84,10 +87,10 @@ final class Looks {
                 source != null && streams ? source.sourceEnd() : null);
     }
 
-    private static LocalPostgres.Primary primary(PostgresServer server) {
+    private static LocalPostgres.Primary primary(PostgresServer server, Map<String, SlotFacts> slots) {
         DataDirectory data = server.data();
         return new LocalPostgres.Primary(
-                facts(server),
+                facts(server, slots),
                 Lsn.of(data.position),
                 data.effectiveNames(),
                 server.synchronousCommit(),

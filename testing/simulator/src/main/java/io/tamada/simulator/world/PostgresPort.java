@@ -1,5 +1,6 @@
 package io.tamada.simulator.world;
 
+import io.tamada.pg.action.Actions;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Lineage;
@@ -49,6 +50,9 @@ public final class PostgresPort implements PostgresControl {
     private final ArchiveAgent archive;
     private boolean paused;
     private final Actions actions = new Actions(() -> paused);
+    private final SlotPort slots;
+    private final CommitPort commits;
+    private ReplicationPlans plans = new ReplicationPlans();
     private boolean stopAsked;
     private boolean sawItRunning;
     private @Nullable Long silentSince;
@@ -67,6 +71,17 @@ public final class PostgresPort implements PostgresControl {
         this.blockers = new Blockers(world, server, actions);
         this.archive = new ArchiveAgent(world, machine, actions, () -> paused);
         this.tasks = new PostgresTasks(world, machine, this);
+        this.slots = new SlotPort(server, actions, () -> plans, tasks::reachable);
+        this.commits = new CommitPort(machine, actions, () -> plans);
+    }
+
+    SlotPort slots() {
+        return slots;
+    }
+
+    /// Replaces the plans, for a mutant.
+    public void use(ReplicationPlans faulty) {
+        plans = faulty;
     }
 
     private void takeTime(long low, long high) throws InterruptedException {
@@ -122,6 +137,7 @@ public final class PostgresPort implements PostgresControl {
         Consumer<LocalPostgres> probed = scripts.callbacks.probeBegins();
         LocalPostgres seen = probe(by);
         probed.accept(seen);
+        slots.observe(seen);
         if (seen.running() != null) {
             scripts.ready();
         }
@@ -132,6 +148,8 @@ public final class PostgresPort implements PostgresControl {
     public void maintain(LocalPostgres seen) {
         config.maintain();
         archive.maintain(seen);
+        commits.maintain(seen);
+        slots.maintain(seen);
     }
 
     private LocalPostgres probe(Deadline by) throws InterruptedException {
@@ -164,7 +182,7 @@ public final class PostgresPort implements PostgresControl {
         return Looks.of(
                 server,
                 Duration.ofNanos(world.scheduler().nowNanos() - server.phaseSince()),
-                stopped());
+                stopped(), slots::probe);
     }
 
     /// Whether the agent needs a login and cannot get one. A starting or stopping server is
@@ -301,6 +319,8 @@ public final class PostgresPort implements PostgresControl {
         if (order instanceof PostgresOrder.Configure(var cluster)) {
             // This needs neither data nor a login.
             config.configure(cluster);
+            paused = cluster.paused();
+            slots.configured(cluster);
         }
         DataDirectory data = server.disk();
         if (data == null) {
@@ -319,17 +339,18 @@ public final class PostgresPort implements PostgresControl {
                 archive.follows();
             }
             case PostgresOrder.SetSynchronousStandbys(String value) ->
-                    server.setSynchronousStandbys(value);
+                    commits.setSynchronousStandbys(value);
             case PostgresOrder.StartCheckpoint() -> server.startCheckpoint();
             case PostgresOrder.ResumeReplay() -> blockers.endAfter(Duration.ZERO);
             case PostgresOrder.SyncSlots(SlotPlan plan) -> {
-                WalDisk disk = server.walDisk();
-                Slots.sync(data, plan, disk == null ? data.position : disk.redo());
+                return slots.sync(plan);
             }
             case PostgresOrder.AssumeRole(MemberRole role) -> scripts.assume(role);
-            case PostgresOrder.Configure(var cluster) -> paused = cluster.paused();
-            case PostgresOrder.ProveSlots _ -> {
-                // No effect in the simulation.
+            case PostgresOrder.ProveSlots proof -> {
+                return slots.prove(proof);
+            }
+            case PostgresOrder.Configure _ -> {
+                // The server's parameters are not simulated.
             }
         }
         return new OrderResult.Done();
@@ -350,6 +371,13 @@ public final class PostgresPort implements PostgresControl {
         scripts.ended(task, result);
         world.note(machine, "task", () -> task.title() + " finished: " + ended);
         return ended;
+    }
+
+    @Override
+    public OrderResult checkSlotCopy(Upstream leader, Set<String> names, Deadline by) {
+        return slots.fetch(leader, names).isEmpty()
+                ? new OrderResult.Failed("the leader has no usable slot of that name")
+                : OrderResult.DONE;
     }
 
     @Override
@@ -448,7 +476,7 @@ public final class PostgresPort implements PostgresControl {
             Reply.pause(world.scheduler(), by.remaining().toNanos());
             return null;
         }
-        LocalPostgres now = Looks.of(server, Duration.ZERO, stopped());
+        LocalPostgres now = Looks.of(server, Duration.ZERO, stopped(), slots::probe);
         return !isLockedOut()
                         && now.getClass().equals(seen.getClass())
                         && Objects.equals(now.timeline(), seen.timeline())

@@ -24,6 +24,8 @@ public final class PostgresServer {
     static final long MILLIS = 1_000_000L;
     static final long SECONDS = 1000 * MILLIS;
 
+    private static final long IMMEDIATE_CHECKPOINT = 60 * SECONDS;
+
     static final int CHECKPOINT_BYTES = 104;
 
     public enum Phase {
@@ -70,6 +72,9 @@ public final class PostgresServer {
     /// The highest position that standbys have confirmed in this run. No commit up to it waits.
     private long releasedUpTo;
 
+    /// Until when the checkpointer does not read that the names are empty. Commits wait meanwhile.
+    private long checkpointerBehindUntil;
+
     PostgresServer(World world, Machine machine) {
         this.world = world;
         this.machine = machine;
@@ -105,6 +110,16 @@ public final class PostgresServer {
     public boolean isDiskFull() {
         WalDisk disk = walDisk();
         return disk != null && disk.freeBytes() <= 0;
+    }
+
+    /// Whether the agent sees that WAL is about to fill the disk.
+    public boolean isShortOfSpace() {
+        WalDisk disk = walDisk();
+        return disk != null && disk.shortage() != null;
+    }
+
+    public Slots slots() {
+        return new Slots(world, this);
     }
 
     @Nullable WalDisk walDisk() {
@@ -404,6 +419,7 @@ public final class PostgresServer {
             d.recoveryPoint = d.position;
         }
         releasedUpTo = 0;
+        checkpointerBehindUntil = 0;
         d.standbySignal = asStandby;
         primaryBefore = !asStandby;
         d.shutdown = null;
@@ -547,6 +563,7 @@ public final class PostgresServer {
         }
         for (Replication r : List.copyOf(followers)) {
             r.check(now);
+            r.report();
         }
         Replication r = source;
         if (r != null) {
@@ -689,7 +706,7 @@ public final class PostgresServer {
     void forget(Replication r) {
         followers.remove(r);
         if (data != null) {
-            Slots.confirm(data, r);
+            slots().confirm(r);
         }
         confirmedMore();
         tellAgent();
@@ -700,19 +717,41 @@ public final class PostgresServer {
         if (phase == Phase.STOPPING) {
             exitIfShipped();
         } else {
-            release();
+            recheck();
         }
+    }
+
+    /// Only a standby's report compares the waiting commits with the names, as in
+    /// `SyncRepReleaseWaiters`.
+    private void recheck() {
+        if (phase == Phase.PRIMARY && machine.isRunning() && !hung && !syncNames.isNobody()) {
+            releasedUpTo = Math.max(releasedUpTo, syncNames.confirmed(streaming()));
+        }
+        release();
     }
 
     private void release() {
         if (phase != Phase.PRIMARY || !machine.isRunning() || hung) {
             return;
         }
-        boolean waits = !syncNames.isNobody() && !world.hasLocalCommits();
-        if (waits) {
-            releasedUpTo = Math.max(releasedUpTo, syncNames.confirmed(streaming()));
-        }
-        long upTo = waits ? releasedUpTo : Long.MAX_VALUE;
+        boolean waits = (!syncNames.isNobody() || isCheckpointerBehind()) && !world.hasLocalCommits();
+        acknowledge(waits ? releasedUpTo : Long.MAX_VALUE);
+    }
+
+    boolean isCheckpointerBehind() {
+        return world.scheduler().nowNanos() < checkpointerBehindUntil;
+    }
+
+    /// Cancels the sessions that wait for a standby. Their commits succeed.
+    ///
+    /// @return their positions
+    List<String> cancelWaits() {
+        List<String> waiting = pending.stream().map(commit -> Long.toString(commit.position())).toList();
+        acknowledge(Long.MAX_VALUE);
+        return waiting;
+    }
+
+    private void acknowledge(long upTo) {
         while (!pending.isEmpty() && pending.peek().position() <= upTo) {
             PendingCommit commit = pending.remove();
             machine.oracle().acknowledged(this, commit.branch(), commit.position());
@@ -731,7 +770,12 @@ public final class PostgresServer {
     }
 
     private void reloadSyncNames() {
+        boolean named = !syncNames.isNobody();
         syncNames = SyncNames.parse(data().effectiveNames());
+        if (named && syncNames.isNobody() && world.hasSlowCheckpointer() && phaseSince < world.scheduler().nowNanos()) {
+            checkpointerBehindUntil = world.scheduler().nowNanos() + IMMEDIATE_CHECKPOINT;
+            later(IMMEDIATE_CHECKPOINT, this::release);
+        }
         world.note(
                 machine,
                 "postgres",
@@ -974,7 +1018,7 @@ public final class PostgresServer {
         walStalled = on;
     }
 
-    boolean commitsWait() {
+    public boolean commitsWait() {
         return !pending.isEmpty();
     }
 
@@ -1000,7 +1044,7 @@ public final class PostgresServer {
     public void hang(boolean on) {
         hung = on && phase != Phase.DOWN;
         if (!hung) {
-            release();
+            recheck();
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.tamada.simulator.world;
 
+import java.util.Set;
+import java.util.Map;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SystemId;
@@ -103,7 +105,7 @@ final class PostgresTasks {
             case PostgresTask.Promote promote -> promote(promote);
             case PostgresTask.Rewind(Upstream source) -> rewind(source);
             case PostgresTask.CrashRecovery() -> crashRecovery();
-            case PostgresTask.CopyLogicalSlots _ -> restart(null, Duration.ofMinutes(5));
+            case PostgresTask.CopyLogicalSlots(Upstream leader, Set<String> names) -> copySlots(leader, names);
             case PostgresTask.Reinitialize(Upstream source, _) -> {
                 if (reachable(source) == null) {
                     yield failed(NO_ANSWER);
@@ -212,6 +214,22 @@ final class PostgresTasks {
             port.config().retryFallback();
         }
         return start(standby, timeout);
+    }
+
+    /// A copy is installed only when the standby has the WAL that its consumer has confirmed.
+    private TaskResult copySlots(Upstream leader, Set<String> names) throws InterruptedException {
+        Map<String, Slot> copies = port.slots().fetch(leader, names);
+        takeTime(10 * MILLIS, 2 * SECONDS);
+        if (copies.isEmpty()
+                || server.phase() != Phase.STANDBY
+                || copies.values().stream().anyMatch(slot -> slot.position() > server.data().position)) {
+            return failed("the slots cannot be copied now");
+        }
+        shutDown(Mode.FAST, null, false);
+        if (server.hasData()) {
+            port.slots().install(copies);
+        }
+        return start(true, Duration.ofMinutes(5));
     }
 
     private TaskResult promote(PostgresTask.Promote promote) throws InterruptedException {

@@ -192,6 +192,16 @@ final class Replication {
         }
     }
 
+    /// The standby's periodic status and feedback.
+    void report() {
+        if (reachesStandby() && source.machine().isRunning() && !source.isHung()) {
+            source.slots().takeFeedback(this);
+            if (source.commitsWait()) {
+                source.confirmedMore();
+            }
+        }
+    }
+
     /// Checks the connection, and closes it after it has been interrupted for the timeout.
     void check(long now) {
         boolean alive =

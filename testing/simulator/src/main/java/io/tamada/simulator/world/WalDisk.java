@@ -32,14 +32,12 @@ record WalDisk(Weight weight, PostgresServer server) {
         DataDirectory data = server.data();
         long redo = redo();
         if (redo > data.redo) {
-            server.followers().forEach(follower -> Slots.confirm(data, follower));
+            server.followers().forEach(server.slots()::confirm);
             data.redo = redo;
             data.oldest =
                     Math.max(
                             data.oldest,
-                            data.slots.values().stream()
-                                    .mapToLong(Lsn::value)
-                                    .reduce(redo, Math::min));
+                            server.slots().oldestWal(redo));
         }
     }
 

@@ -25,6 +25,8 @@ public final class World {
     private boolean rewindsFail = true;
     private @Nullable Archive archive;
     private @Nullable Weight weight;
+    private @Nullable Subscriber subscriber;
+    private boolean slowCheckpointer;
     private final StoreServer store;
     private final LateWrites lateWrites = new LateWrites();
     private final Map<String, Machine> machines = new TreeMap<>();
@@ -170,6 +172,25 @@ public final class World {
     /// Returns null if the standbys read no archive.
     public @Nullable Archive archive() {
         return archive;
+    }
+
+    /// Starts the consumer of the slot in [Subscriber#SETTING].
+    public Subscriber useSubscriber() {
+        subscriber = new Subscriber(this);
+        return subscriber;
+    }
+
+    @Nullable Subscriber subscriber() {
+        return subscriber;
+    }
+
+    /// Lets an immediate checkpoint run whenever `synchronous_standby_names` becomes empty.
+    public void useSlowCheckpointer() {
+        slowCheckpointer = true;
+    }
+
+    boolean hasSlowCheckpointer() {
+        return slowCheckpointer;
     }
 
     /// Makes the database busy.

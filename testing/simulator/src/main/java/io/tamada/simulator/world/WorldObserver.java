@@ -39,6 +39,15 @@ public interface WorldObserver {
     /// An agent is about to carry out a decision.
     default void decided(Machine machine, Observation seen, Decision decision) {}
 
+    /// An agent is about to drop a replication slot.
+    default void droppingSlot(PostgresServer server, String name) {}
+
+    /// A logical consumer asks for the changes after one position, from a slot at another.
+    default void decoding(PostgresServer server, long requested, long confirmed) {}
+
+    /// An agent has verified its standby's copy of a logical slot.
+    default void copyVerified(PostgresServer standby, Slot copy, PostgresServer leader) {}
+
     /// A data directory was deleted.
     void dataRemoved(PostgresServer server, DataDirectory data, String reason);
 

@@ -71,7 +71,7 @@ class PlantedViolationsTest {
                 .postgres()
                 .data()
                 .slots
-                .put(standby.machine().name(), Lsn.ZERO);
+                .put(standby.machine().name(), Slot.physical(0));
         standby.followFrom(new Upstream.Member(MemberName.of(name), "postgres://" + name));
     }
 

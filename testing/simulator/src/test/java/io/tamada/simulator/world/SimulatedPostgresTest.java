@@ -82,7 +82,7 @@ class SimulatedPostgresTest extends PostgresContract implements PostgresContract
     @Override
     public void createSlot(String upstream, String standby) {
         DataDirectory data = host(upstream).postgres().data();
-        data.slots.put(standby, Lsn.of(data.position));
+        data.slots.put(standby, Slot.physical(data.position));
     }
 
     @Override

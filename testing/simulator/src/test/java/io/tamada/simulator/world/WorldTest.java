@@ -39,7 +39,7 @@ class WorldTest {
     }
 
     private static void follow(PostgresServer standby, PostgresServer source) {
-        source.data().slots.put(standby.machine().name(), Lsn.ZERO);
+        source.data().slots.put(standby.machine().name(), Slot.physical(0));
         standby.followFrom(
                 new Upstream.Member(
                         source.machine().member(), "postgres://" + source.machine().name()));
