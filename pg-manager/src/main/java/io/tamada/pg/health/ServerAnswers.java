@@ -254,6 +254,6 @@ public final class ServerAnswers {
                 facts.rewindable(),
                 fileState.pendingRestart(),
                 facts.senders(),
-                facts.standby() ? replication.marked(facts.slots()) : facts.slots());
+                facts.standby() ? replication.marked(facts.slots(), timeline) : facts.slots());
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.pg.replication;
 
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotFacts;
@@ -74,7 +75,8 @@ final class CopyCheck {
 
     /// @see CopyProof#marked
     synchronized Map<String, SlotFacts> marked(
-            Map<String, SlotFacts> slots, Set<String> permanent) {
+            Map<String, SlotFacts> slots, Set<String> permanent, @Nullable Timeline timeline) {
+        proof = proof.on(timeline);
         Map<String, SlotFacts> marked = proof.marked(slots, permanent);
         unverified =
                 marked.entrySet().stream()

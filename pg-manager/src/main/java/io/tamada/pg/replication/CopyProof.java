@@ -1,5 +1,6 @@
 package io.tamada.pg.replication;
 
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.Upstream;
 import java.util.Collection;
@@ -15,27 +16,38 @@ import org.jspecify.annotations.Nullable;
 /// those slots advance, vacuum removes rows that a lagging copy still needs. The rows are retained
 /// for the copies too once the standby's feedback has reached its physical slot on the primary.
 ///
+/// @param timeline the standby's timeline; null if none is known yet
 /// @param leader the leader that was asked; null if none was
 /// @param horizon the oldest `catalog_xmin` of the leader's logical slots when this standby's
 ///   feedback was first seen. Rows before it may be gone
 /// @param verified the copies that would work after a promotion
 public record CopyProof(
-        @Nullable Upstream leader, @Nullable Integer horizon, Set<String> verified) {
+        @Nullable Timeline timeline, @Nullable Upstream leader, @Nullable Integer horizon, Set<String> verified) {
 
-    public static final CopyProof NONE = new CopyProof(null, null, Set.of());
+    public static final CopyProof NONE = new CopyProof(null, null, null, Set.of());
 
     public CopyProof {
         verified = Set.copyOf(verified);
     }
 
-    /// Returns the proof after slots have been copied.
+    /// Returns the proof after a probe. A new timeline has a new leader, which retains nothing for
+    /// this standby until its feedback arrives there.
+    ///
+    /// @param seen null if unknown
+    public CopyProof on(@Nullable Timeline seen) {
+        return seen == null || seen.equals(timeline) ? this : new CopyProof(seen, null, null, Set.of());
+    }
+
+    /// Returns the proof after slots have been copied. Feedback may have lapsed while they were
+    /// missing, so the horizon is found again.
     public CopyProof copied(Collection<String> names) {
         Set<String> others = new HashSet<>(verified);
         others.removeAll(names);
-        return new CopyProof(leader, horizon, others);
+        return new CopyProof(timeline, leader, null, others);
     }
 
-    /// Returns the proof after a leader's answer. It starts anew with another leader.
+    /// Returns the proof after a leader's answer. It starts anew with another leader, and
+    /// forgets the horizon while there is no feedback.
     ///
     /// @param kept the `catalog_xmin` that the leader retains for this standby; null until feedback
     ///   has arrived
@@ -43,10 +55,8 @@ public record CopyProof(
     public CopyProof answered(Upstream asked, @Nullable Integer kept, Collection<Integer> logical) {
         CopyProof known = asked.equals(leader) ? this : NONE;
         Integer oldest = logical.stream().reduce((a, b) -> isBefore(a, b) ? a : b).orElse(null);
-        return new CopyProof(
-                asked,
-                kept != null && known.horizon == null ? oldest : known.horizon,
-                known.verified);
+        Integer first = known.horizon == null ? oldest : known.horizon;
+        return new CopyProof(timeline, asked, kept == null ? null : first, known.verified);
     }
 
     /// Whether the leader has, and retains, the rows that a copy needs.
@@ -64,7 +74,7 @@ public record CopyProof(
     public CopyProof with(String name) {
         Set<String> all = new HashSet<>(verified);
         all.add(name);
-        return new CopyProof(leader, horizon, all);
+        return new CopyProof(timeline, leader, horizon, all);
     }
 
     /// Returns a standby's slots with the unverified copies marked.

@@ -1,5 +1,6 @@
 package io.tamada.pg.replication;
 
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
@@ -103,8 +104,8 @@ public final class Replication {
     }
 
     /// Returns a standby's slots with the unverified copies marked.
-    public Map<String, SlotFacts> marked(Map<String, SlotFacts> found) {
-        return check.marked(found, ordered.cluster().permanentSlots().keySet());
+    public Map<String, SlotFacts> marked(Map<String, SlotFacts> found, @Nullable Timeline timeline) {
+        return check.marked(found, ordered.cluster().permanentSlots().keySet(), timeline);
     }
 
     public SlotRecord slotRecord() {

@@ -1,5 +1,6 @@
 package io.tamada.pg.replication;
 
+import io.tamada.ha.model.Timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.MemberName;
@@ -15,7 +16,7 @@ class CopyProofTest {
     private static final Upstream A = new Upstream.Member(MemberName.of("a"), "postgres://a");
     private static final Upstream B = new Upstream.Member(MemberName.of("b"), "postgres://b");
 
-    private final CopyProof verified = CopyProof.NONE.answered(A, 100, List.of(100)).with("feed");
+    private final CopyProof verified = CopyProof.NONE.on(Timeline.of(1)).answered(A, 100, List.of(100)).with("feed");
 
     @ParameterizedTest
     @CsvSource(
@@ -37,6 +38,19 @@ class CopyProofTest {
                 CopyProof.NONE.answered(A, first, List.of(leaders)).answered(A, now, List.of(leaders + 50));
 
         assertThat(proof.covers(now, needed)).isEqualTo(covered);
+    }
+
+    @Test
+    void startsAnewOnAnotherTimeline() {
+        assertThat(verified.on(Timeline.of(1)).on(null).verified()).containsExactly("feed");
+        assertThat(verified.on(Timeline.of(2)).verified()).isEmpty();
+    }
+
+    /// Vacuum may have removed everything before 200 while there was no feedback.
+    @Test
+    void trustsNoHorizonFromBeforeAGapInTheFeedback() {
+        assertThat(List.of(verified.copied(List.of("feed")), verified.answered(A, null, List.of(120))))
+                .noneMatch(proof -> proof.answered(A, 150, List.of(200)).covers(150, 150));
     }
 
     @Test

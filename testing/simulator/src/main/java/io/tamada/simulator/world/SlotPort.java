@@ -1,5 +1,6 @@
 package io.tamada.simulator.world;
 
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.SlotDefinition;
@@ -58,6 +59,7 @@ final class SlotPort {
     /// Returns the slots as a probe reports them.
     Map<String, SlotFacts> probe() {
         Map<String, SlotFacts> found = slots.facts();
+        proof = proof.on(Timeline.of(server.data().branch.timeline()));
         return cluster == null || !server.data().standbySignal
                 ? found
                 : new TreeMap<>(proof.marked(found, cluster.permanentSlots().keySet()));
