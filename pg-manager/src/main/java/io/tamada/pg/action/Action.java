@@ -55,7 +55,7 @@ public enum Action {
     DROP_SLOT(
             InPause.WITHHELD,
             "drop a replication slot",
-            "it is not required, is invalidated or outdated, or belongs to an absent member while disk space or slots run out"),
+            "it is not required, is invalidated, differs from its definition or its original, or belongs to an absent member while disk space or slots run out"),
     DROP_STUCK_SLOT(
             InPause.ALLOWED,
             "drop a replication slot that cannot be advanced",

@@ -42,8 +42,7 @@ public sealed interface SlotStep {
         OTHER_OPTIONS(
                 Action.DROP_SLOT,
                 "its options have changed on the leader; the slot will be copied again"),
-        OTHER_DEFINITION(
-                Action.DROP_STUCK_SLOT,
+        OTHER_DEFINITION(Action.DROP_SLOT,
                 "its type, database or plugin differs from the configuration"),
         HOLDS_BACK_VACUUM(Action.DROP_STUCK_SLOT, "it is unused and holds back vacuum"),
         RESERVES_NO_WAL(Action.DROP_STUCK_SLOT, "it reserves no WAL"),

@@ -1,5 +1,6 @@
 package io.tamada.pg.replication;
 
+import io.tamada.pg.action.Action;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Lsn;
@@ -77,6 +78,7 @@ class SlotChangesTest {
                     primary absent      | physical                    | physical used  |
                     primary             | logical other-plugin        | logical used   | OTHER_DEFINITION Create
                     primary             | logical other-plugin active | logical used   | Report
+                    primary             | logical failover            | physical ahead |
                     primary             | physical lost               | physical used  | INVALIDATED Create
                     primary keep        | physical lost               | physical used  |
                     primary             | logical lost                | logical same   |
@@ -146,6 +148,13 @@ class SlotChangesTest {
                         new SlotPlan(wanted, List.of(), keep, true, Set.of("y", "z")));
 
         assertThat(planned).map(step -> brief(step) + " " + step.slot()).containsExactly(steps.split(", ", -1));
+    }
+
+    @Test
+    void aPauseAllowsOnlyTheDropOfASlotThatCannotBeAdvanced() {
+        assertThat(Reason.values())
+                .filteredOn(reason -> reason.action().inPause() == Action.InPause.ALLOWED)
+                .containsExactlyInAnyOrder(Reason.HOLDS_BACK_VACUUM, Reason.RESERVES_NO_WAL, Reason.LEFT_BY_PRIMARY, Reason.COPY_LACKS_WAL);
     }
 
     @Test
