@@ -34,6 +34,7 @@ class BusyDatabaseTest {
     BusyDatabaseTest() {
         s.useWeight(new Weight(10, 100 * MB, 2000 * MB));
         s.useQuickLinks();
+        s.useReliableRewinds();
     }
 
     private void write(long megabytes) {

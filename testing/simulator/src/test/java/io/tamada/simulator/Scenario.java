@@ -169,6 +169,10 @@ final class Scenario {
         return world.useSubscriber();
     }
 
+    void useReliableRewinds() {
+        world.useReliableRewinds();
+    }
+
     void useSlowCheckpointer() {
         world.useSlowCheckpointer();
     }
