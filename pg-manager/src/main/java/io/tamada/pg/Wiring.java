@@ -204,10 +204,18 @@ final class Wiring {
                 new Replication(
                         background,
                         settings,
-                        () -> instance.following(settings.get()),
-                        memory,
+                        data,
+                        control,
+                        programs,
+                        logins,
+                        session,
+                        checkpointer,
+                        closed,
+                        memory.ordered,
+                        memory.role,
                         configuration,
-                        callbacks);
+                        callbacks,
+                        actions);
         probes = probes();
         rewindSource = new RewindSource(settings, logins, sources);
         divergence =

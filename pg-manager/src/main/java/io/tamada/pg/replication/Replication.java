@@ -1,5 +1,13 @@
 package io.tamada.pg.replication;
 
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.server.ServerRole;
+import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.server.Checkpointer;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.format.ControlFile;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.LocalPostgres;
@@ -18,10 +26,8 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hooks.RoleCallbacks;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.server.OrderedSettings;
-import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.ServerSettings;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +55,6 @@ public final class Replication {
     private final DataDirectory data;
     private final OrderedSettings ordered;
     private final Configuration configuration;
-    private final Supplier<PostgresInstance> instance;
     private final SlotRecordFile record;
     private final IdleSlots idle = new IdleSlots();
     private final ReplicationSlots slots;
@@ -65,23 +70,20 @@ public final class Replication {
     public Replication(
             Background background,
             Supplier<ServerSettings> settings,
-            Supplier<PostgresInstance> instance,
-            ServerRuntimeState memory,
+DataDirectory data, ControlFile control, Programs programs, Logins logins, KeptSession sql, Checkpointer checkpointer, ClosedStandby closed, OrderedSettings ordered, ServerRole role,
             Configuration configuration,
-            RoleCallbacks callbacks) {
-        PostgresInstance parts = instance.get();
+            RoleCallbacks callbacks, Actions actions) {
         time = background.time();
-        data = parts.data;
-        ordered = memory.ordered;
+        this.data = data;
+        this.ordered = ordered;
         this.configuration = configuration;
-        this.instance = instance;
         record = new SlotRecordFile(data);
-        slots = new ReplicationSlots(background, parts.sql, parts.logins, parts.actions);
-        copies = new LogicalSlotCopy(time, settings, data, parts.control, parts.sql, parts.logins);
-        check = new CopyCheck(background, settings, data, parts.sql, parts.logins, parts.actions);
-        source = new ReplicationSource(configuration, memory, callbacks);
-        commits = new WaitingCommits(background, parts.sql, parts.checkpointer, parts.actions);
-        names = new SynchronousNames(time, configuration, memory, callbacks, commits);
+        slots = new ReplicationSlots(background, sql, logins, actions);
+        copies = new LogicalSlotCopy(time, settings, data, control, sql, logins);
+        check = new CopyCheck(background, settings, data, sql, logins, actions);
+        source = new ReplicationSource(data, programs, role, configuration, callbacks);
+        commits = new WaitingCommits(background, sql, checkpointer, actions);
+        names = new SynchronousNames(time, data, sql, checkpointer, closed, ordered, configuration, callbacks, commits);
     }
 
     /// Takes note of a probe.
@@ -129,13 +131,13 @@ public final class Replication {
     /// Points the running standby at its source.
     public OrderResult follow(Upstream upstream, boolean leading, Deadline by)
             throws InterruptedException {
-        return source.follow(instance.get(), upstream, leading, by);
+        return source.follow(upstream, leading, by);
     }
 
     /// Puts a value of `synchronous_standby_names` in force.
     public OrderResult setSynchronousStandbys(String value, Deadline by)
             throws InterruptedException {
-        return names.set(instance.get(), value, by);
+        return names.set(value, by);
     }
 
     /// Creates, advances and drops slots.

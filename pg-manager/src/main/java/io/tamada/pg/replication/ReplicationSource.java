@@ -1,5 +1,7 @@
 package io.tamada.pg.replication;
 
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
@@ -7,9 +9,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.pg.config.ConfigEdit;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.hooks.RoleCallbacks;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Sql;
@@ -19,36 +19,38 @@ import java.sql.SQLException;
 /// Points a running standby at its source.
 final class ReplicationSource {
 
+    private final DataDirectory data;
+    private final Programs programs;
+    private final ServerRole serverRole;
     private final Configuration configuration;
-    private final ServerRuntimeState memory;
     private final RoleCallbacks callbacks;
 
-    ReplicationSource(
-            Configuration configuration, ServerRuntimeState memory, RoleCallbacks callbacks) {
+    ReplicationSource(DataDirectory data, Programs programs, ServerRole serverRole, Configuration configuration, RoleCallbacks callbacks) {
+        this.data = data;
+        this.programs = programs;
+        this.serverRole = serverRole;
         this.configuration = configuration;
-        this.memory = memory;
         this.callbacks = callbacks;
     }
 
-    OrderResult follow(PostgresInstance instance, Upstream upstream, boolean leading, Deadline by)
+    OrderResult follow(Upstream upstream, boolean leading, Deadline by)
             throws InterruptedException {
-        if (!instance.data.hasStandbySignal()) {
+        if (!data.hasStandbySignal()) {
             return new OrderResult.NeedsRestart("the server was not started as a standby");
         }
         RecoverySettings recovery = configuration.recoveryFor(upstream, leading);
         try (ConfigEdit edit = configuration.edit()) {
-            return follow(instance, edit, recovery, new ServerRole.Source(upstream, leading), by);
+            return follow(edit, recovery, new ServerRole.Source(upstream, leading), by);
         }
     }
 
     private OrderResult follow(
-            PostgresInstance instance,
             ConfigEdit edit,
             RecoverySettings recovery,
             ServerRole.Source source,
             Deadline by)
             throws InterruptedException {
-        PgVersion version = instance.programs.version();
+        PgVersion version = programs.version();
         MemberRole role = source.role();
         try {
             boolean runs = configuration.follows(recovery);
@@ -57,7 +59,7 @@ final class ReplicationSource {
                         "changing the replication source requires a restart before PostgreSQL 13");
             }
             edit.follow(role, recovery);
-            memory.role.follows(source);
+            serverRole.follows(source);
             if (edit.isUnread() || !runs) {
                 edit.reload(by);
                 if (!source.upstream().isNone()) {
@@ -70,7 +72,7 @@ final class ReplicationSource {
             return new OrderResult.Failed("could not write the configuration: " + e);
         } catch (SQLException e) {
             return Sql.isStarting(e)
-                    ? followWhenStarted(instance, edit, recovery, source)
+                    ? followWhenStarted(edit, recovery, source)
                     : new OrderResult.Failed(
                             "could not change the replication source: " + Sql.problem(e));
         }
@@ -78,12 +80,11 @@ final class ReplicationSource {
 
     /// A server that does not accept connections yet still reloads its source settings on SIGHUP.
     private OrderResult followWhenStarted(
-            PostgresInstance instance,
             ConfigEdit edit,
             RecoverySettings recovery,
             ServerRole.Source source)
             throws InterruptedException {
-        if (!instance.programs.version().atLeast(130_000)) {
+        if (!programs.version().atLeast(130_000)) {
             return new OrderResult.NeedsRestart(
                     "changing the replication source requires a restart before PostgreSQL 13");
         }
@@ -92,7 +93,7 @@ final class ReplicationSource {
         } catch (IOException e) {
             return new OrderResult.Failed("could not write the configuration: " + e);
         }
-        memory.role.follows(source);
+        serverRole.follows(source);
         edit.signalReload();
         return OrderResult.DONE;
     }

@@ -1,5 +1,10 @@
 package io.tamada.pg.replication;
 
+import io.tamada.pg.os.Wait;
+import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.time.Deadline;
@@ -7,9 +12,7 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.ConfigEdit;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.hooks.RoleCallbacks;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.server.Checkpointer;
-import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -26,51 +29,54 @@ final class SynchronousNames {
                     "synchronous_standby_names takes effect after the current checkpoint");
 
     private final TimeSource time;
+    private final DataDirectory data;
+    private final KeptSession sql;
+    private final Checkpointer checkpointer;
+    private final ClosedStandby closed;
+    private final OrderedSettings orders;
     private final Configuration configuration;
-    private final ServerRuntimeState memory;
     private final RoleCallbacks callbacks;
     private final WaitingCommits commits;
 
-    SynchronousNames(
-            TimeSource time,
-            Configuration configuration,
-            ServerRuntimeState memory,
-            RoleCallbacks callbacks,
-            WaitingCommits commits) {
+    SynchronousNames(TimeSource time, DataDirectory data, KeptSession sql, Checkpointer checkpointer, ClosedStandby closed, OrderedSettings orders, Configuration configuration, RoleCallbacks callbacks, WaitingCommits commits) {
         this.time = time;
-        this.commits = commits;
+        this.data = data;
+        this.sql = sql;
+        this.checkpointer = checkpointer;
+        this.closed = closed;
+        this.orders = orders;
         this.configuration = configuration;
-        this.memory = memory;
         this.callbacks = callbacks;
+        this.commits = commits;
     }
 
-    OrderResult set(PostgresInstance instance, String ordered, Deadline by)
+    OrderResult set(String ordered, Deadline by)
             throws InterruptedException {
         // Lock before storing the names, or another writer of the files would apply them.
         try (ConfigEdit edit = configuration.edit()) {
-            return set(instance, edit, ordered, by);
+            return set(edit, ordered, by);
         }
     }
 
-    private OrderResult set(PostgresInstance instance, ConfigEdit edit, String ordered, Deadline by)
+    private OrderResult set(ConfigEdit edit, String ordered, Deadline by)
             throws InterruptedException {
-        String before = memory.ordered.now().synchronousNames();
+        String before = orders.now().synchronousNames();
         try {
             boolean usersOwn =
-                    memory.ordered.cluster().replication() instanceof ReplicationMode.Asynchronous;
-            memory.ordered.useSynchronousNames(usersOwn ? null : ordered);
+                    orders.cluster().replication() instanceof ReplicationMode.Asynchronous;
+            orders.useSynchronousNames(usersOwn ? null : ordered);
             // Clients wait for this before a promotion, and usually there is nothing to write.
-            boolean unchanged = usersOwn && before == null && instance.data.hasRecoverySignal();
+            boolean unchanged = usersOwn && before == null && data.hasRecoverySignal();
             if (!configuration.isReady()) {
-                return instance.closed.examine(time.nanos()) == null
+                return closed.examine(time.nanos()) == null
                         ? OrderResult.DONE
-                        : putInForceUnseen(instance, edit, by);
+                        : putInForceUnseen(edit, by);
             }
-            return unchanged && ordered.equals(synchronousNames(instance))
+            return unchanged && ordered.equals(synchronousNames())
                     ? OrderResult.DONE
-                    : putInForce(instance, edit, ordered, by);
+                    : putInForce(edit, ordered, by);
         } catch (IOException e) {
-            memory.ordered.useSynchronousNames(before);
+            orders.useSynchronousNames(before);
             return new OrderResult.Failed("could not write the configuration: " + e);
         } catch (SQLException e) {
             return new OrderResult.Failed(
@@ -79,20 +85,20 @@ final class SynchronousNames {
     }
 
     private OrderResult putInForce(
-            PostgresInstance instance, ConfigEdit edit, String ordered, Deadline by)
+            ConfigEdit edit, String ordered, Deadline by)
             throws IOException, SQLException, InterruptedException {
-        boolean standby = instance.data.hasRecoverySignal();
+        boolean standby = data.hasRecoverySignal();
         ConfigEdit.Written written = edit.rewrite();
         edit.removeSyncOverride();
         String names =
                 written.parameters()
                         .values()
                         .getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ordered);
-        boolean differs = !names.equals(synchronousNames(instance));
+        boolean differs = !names.equals(synchronousNames());
         // The standby is about to be promoted, and even its first commit must be synchronous.
         boolean promotes =
                 standby
-                        && memory.ordered.cluster().replication().isSynchronous()
+                        && orders.cluster().replication().isSynchronous()
                         && !ordered.isEmpty();
         Deadline applied =
                 by.within(
@@ -105,52 +111,45 @@ final class SynchronousNames {
             if (!standby && !names.isEmpty()) {
                 commits.standbysChanged();
             }
-            if (!names.equals(synchronousNames(instance))) {
+            if (!names.equals(synchronousNames())) {
                 return new OrderResult.Failed(
                         "synchronous_standby_names is overridden by "
-                                + instance.sql.one(
+                                + sql.one(
                                         "SELECT coalesce(sourcefile, source) FROM pg_settings WHERE name = 'synchronous_standby_names'"));
             }
         }
-        return commitsWait(instance, names, applied) || (standby && !promotes)
+        return commitsWait(names, applied) || (standby && !promotes)
                 ? OrderResult.DONE
                 : AFTER_CHECKPOINT;
     }
 
     /// For a standby that refuses connections, and is about to be promoted. Nothing shows when it
     /// has read the files.
-    private OrderResult putInForceUnseen(PostgresInstance instance, ConfigEdit edit, Deadline by)
+    private OrderResult putInForceUnseen(ConfigEdit edit, Deadline by)
             throws IOException, SQLException, InterruptedException {
         ConfigEdit.Written written = edit.rewrite();
         if (edit.isUnread()) {
             edit.signalReload();
-            Thread.sleep(UNSEEN_RELOAD);
+            Wait.pause(UNSEEN_RELOAD);
         }
         String names =
                 written.parameters()
                         .values()
                         .getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, "");
-        return commitsWait(instance, names, by.within(Configuration.RELOAD_WAIT))
+        return commitsWait(names, by.within(Configuration.RELOAD_WAIT))
                 ? OrderResult.DONE
                 : AFTER_CHECKPOINT;
     }
 
-    private String synchronousNames(PostgresInstance instance) throws SQLException {
+    private String synchronousNames() throws SQLException {
         String names = configuration.synchronousNames();
-        instance.checkpointer.sessionHas(names);
+        checkpointer.sessionHas(names);
         return names;
     }
 
     /// Waits, up to the deadline, until commits wait for the requested standbys.
-    private boolean commitsWait(PostgresInstance instance, String names, Deadline by)
+    private boolean commitsWait(String names, Deadline by)
             throws SQLException, InterruptedException {
-        Checkpointer checkpointer = instance.checkpointer;
-        while (checkpointer.mayIgnore(names) && !instance.checkpointer.hasCaughtUp()) {
-            if (by.hasPassed()) {
-                return false;
-            }
-            Thread.sleep(POLL);
-        }
-        return true;
+        return Wait.until(by, POLL, () -> !checkpointer.mayIgnore(names) || checkpointer.hasCaughtUp());
     }
 }
