@@ -1,7 +1,7 @@
 package io.tamada.pg.replication;
 
-import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import java.util.Collection;
 import java.util.HashMap;
@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 ///   feedback was first seen. Rows before it may be gone
 /// @param verified the copies that would work after a promotion
 public record CopyProof(
-        @Nullable Timeline timeline, @Nullable Upstream leader, @Nullable Integer horizon, Set<String> verified) {
+        @Nullable Timeline timeline,
+        @Nullable Upstream leader,
+        @Nullable Integer horizon,
+        Set<String> verified) {
 
     public static final CopyProof NONE = new CopyProof(null, null, null, Set.of());
 
@@ -35,7 +38,9 @@ public record CopyProof(
     ///
     /// @param seen null if unknown
     public CopyProof on(@Nullable Timeline seen) {
-        return seen == null || seen.equals(timeline) ? this : new CopyProof(seen, null, null, Set.of());
+        return seen == null || seen.equals(timeline)
+                ? this
+                : new CopyProof(seen, null, null, Set.of());
     }
 
     /// Returns the proof after slots have been copied. Feedback may have lapsed while they were
@@ -46,8 +51,8 @@ public record CopyProof(
         return new CopyProof(timeline, leader, null, others);
     }
 
-    /// Returns the proof after a leader's answer. It starts anew with another leader, and
-    /// forgets the horizon while there is no feedback.
+    /// Returns the proof after a leader's answer. It starts anew with another leader, and forgets
+    /// the horizon while there is no feedback.
     ///
     /// @param kept the `catalog_xmin` that the leader retains for this standby; null until feedback
     ///   has arrived

@@ -1,19 +1,11 @@
 package io.tamada.pg.replication;
 
-import io.tamada.pg.action.Actions;
-import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.Checkpointer;
-import io.tamada.pg.sql.KeptSession;
-import io.tamada.pg.login.Logins;
-import io.tamada.pg.format.Programs;
-import io.tamada.pg.format.ControlFile;
-import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
@@ -23,12 +15,20 @@ import io.tamada.ha.port.SlotRecord;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.action.Actions;
 import io.tamada.pg.config.Configuration;
+import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
 import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
+import io.tamada.pg.server.Checkpointer;
+import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.KeptSession;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,9 +70,18 @@ public final class Replication {
     public Replication(
             Background background,
             Supplier<ServerSettings> settings,
-DataDirectory data, ControlFile control, Programs programs, Logins logins, KeptSession sql, Checkpointer checkpointer, ClosedStandby closed, OrderedSettings ordered, ServerRole role,
+            DataDirectory data,
+            ControlFile control,
+            Programs programs,
+            Logins logins,
+            KeptSession sql,
+            Checkpointer checkpointer,
+            ClosedStandby closed,
+            OrderedSettings ordered,
+            ServerRole role,
             Configuration configuration,
-            RoleCallbacks callbacks, Actions actions) {
+            RoleCallbacks callbacks,
+            Actions actions) {
         time = background.time();
         this.data = data;
         this.ordered = ordered;
@@ -83,7 +92,17 @@ DataDirectory data, ControlFile control, Programs programs, Logins logins, KeptS
         check = new CopyCheck(background, settings, data, sql, logins, actions);
         source = new ReplicationSource(data, programs, role, configuration, callbacks);
         commits = new WaitingCommits(background, sql, checkpointer, actions);
-        names = new SynchronousNames(time, data, sql, checkpointer, closed, ordered, configuration, callbacks, commits);
+        names =
+                new SynchronousNames(
+                        time,
+                        data,
+                        sql,
+                        checkpointer,
+                        closed,
+                        ordered,
+                        configuration,
+                        callbacks,
+                        commits);
     }
 
     /// Takes note of a probe.
@@ -106,7 +125,8 @@ DataDirectory data, ControlFile control, Programs programs, Logins logins, KeptS
     }
 
     /// Returns a standby's slots with the unverified copies marked.
-    public Map<String, SlotFacts> marked(Map<String, SlotFacts> found, @Nullable Timeline timeline) {
+    public Map<String, SlotFacts> marked(
+            Map<String, SlotFacts> found, @Nullable Timeline timeline) {
         return check.marked(found, ordered.cluster().permanentSlots().keySet(), timeline);
     }
 

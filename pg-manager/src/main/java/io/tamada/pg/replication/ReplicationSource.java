@@ -1,13 +1,13 @@
 package io.tamada.pg.replication;
 
-import io.tamada.pg.format.Programs;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.config.ConfigEdit;
 import io.tamada.pg.config.Configuration;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.settings.RecoverySettings;
@@ -25,7 +25,12 @@ final class ReplicationSource {
     private final Configuration configuration;
     private final RoleCallbacks callbacks;
 
-    ReplicationSource(DataDirectory data, Programs programs, ServerRole serverRole, Configuration configuration, RoleCallbacks callbacks) {
+    ReplicationSource(
+            DataDirectory data,
+            Programs programs,
+            ServerRole serverRole,
+            Configuration configuration,
+            RoleCallbacks callbacks) {
         this.data = data;
         this.programs = programs;
         this.serverRole = serverRole;
@@ -45,10 +50,7 @@ final class ReplicationSource {
     }
 
     private OrderResult follow(
-            ConfigEdit edit,
-            RecoverySettings recovery,
-            ServerRole.Source source,
-            Deadline by)
+            ConfigEdit edit, RecoverySettings recovery, ServerRole.Source source, Deadline by)
             throws InterruptedException {
         PgVersion version = programs.version();
         MemberRole role = source.role();
@@ -80,9 +82,7 @@ final class ReplicationSource {
 
     /// A server that does not accept connections yet still reloads its source settings on SIGHUP.
     private OrderResult followWhenStarted(
-            ConfigEdit edit,
-            RecoverySettings recovery,
-            ServerRole.Source source)
+            ConfigEdit edit, RecoverySettings recovery, ServerRole.Source source)
             throws InterruptedException {
         if (!programs.version().atLeast(130_000)) {
             return new OrderResult.NeedsRestart(

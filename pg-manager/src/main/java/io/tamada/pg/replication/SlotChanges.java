@@ -211,7 +211,10 @@ public final class SlotChanges {
 
     private void advance(String name, SlotFacts slot) {
         SlotPlan.Wanted wanted = plan.wanted().get(name);
-        if (wanted == null || facts.version() < CAN_ADVANCE || slot.active() || !isOfKind(wanted, slot)) {
+        if (wanted == null
+                || facts.version() < CAN_ADVANCE
+                || slot.active()
+                || !isOfKind(wanted, slot)) {
             return;
         }
         Lsn target = wanted.position();

@@ -42,8 +42,8 @@ public sealed interface SlotStep {
         OTHER_OPTIONS(
                 Action.DROP_SLOT,
                 "its options have changed on the leader; the slot will be copied again"),
-        OTHER_DEFINITION(Action.DROP_SLOT,
-                "its type, database or plugin differs from the configuration"),
+        OTHER_DEFINITION(
+                Action.DROP_SLOT, "its type, database or plugin differs from the configuration"),
         HOLDS_BACK_VACUUM(Action.DROP_STUCK_SLOT, "it is unused and holds back vacuum"),
         RESERVES_NO_WAL(Action.DROP_STUCK_SLOT, "it reserves no WAL"),
         LEFT_BY_PRIMARY(

@@ -1,19 +1,19 @@
 package io.tamada.pg.replication;
 
-import io.tamada.pg.os.Wait;
-import io.tamada.pg.server.OrderedSettings;
-import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.sql.KeptSession;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.ConfigEdit;
 import io.tamada.pg.config.Configuration;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.Checkpointer;
+import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.settings.Parameters;
+import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -38,7 +38,16 @@ final class SynchronousNames {
     private final RoleCallbacks callbacks;
     private final WaitingCommits commits;
 
-    SynchronousNames(TimeSource time, DataDirectory data, KeptSession sql, Checkpointer checkpointer, ClosedStandby closed, OrderedSettings orders, Configuration configuration, RoleCallbacks callbacks, WaitingCommits commits) {
+    SynchronousNames(
+            TimeSource time,
+            DataDirectory data,
+            KeptSession sql,
+            Checkpointer checkpointer,
+            ClosedStandby closed,
+            OrderedSettings orders,
+            Configuration configuration,
+            RoleCallbacks callbacks,
+            WaitingCommits commits) {
         this.time = time;
         this.data = data;
         this.sql = sql;
@@ -50,8 +59,7 @@ final class SynchronousNames {
         this.commits = commits;
     }
 
-    OrderResult set(String ordered, Deadline by)
-            throws InterruptedException {
+    OrderResult set(String ordered, Deadline by) throws InterruptedException {
         // Lock before storing the names, or another writer of the files would apply them.
         try (ConfigEdit edit = configuration.edit()) {
             return set(edit, ordered, by);
@@ -84,8 +92,7 @@ final class SynchronousNames {
         }
     }
 
-    private OrderResult putInForce(
-            ConfigEdit edit, String ordered, Deadline by)
+    private OrderResult putInForce(ConfigEdit edit, String ordered, Deadline by)
             throws IOException, SQLException, InterruptedException {
         boolean standby = data.hasRecoverySignal();
         ConfigEdit.Written written = edit.rewrite();
@@ -97,9 +104,7 @@ final class SynchronousNames {
         boolean differs = !names.equals(synchronousNames());
         // The standby is about to be promoted, and even its first commit must be synchronous.
         boolean promotes =
-                standby
-                        && orders.cluster().replication().isSynchronous()
-                        && !ordered.isEmpty();
+                standby && orders.cluster().replication().isSynchronous() && !ordered.isEmpty();
         Deadline applied =
                 by.within(
                         promotes || (differs && !standby)
@@ -150,6 +155,7 @@ final class SynchronousNames {
     /// Waits, up to the deadline, until commits wait for the requested standbys.
     private boolean commitsWait(String names, Deadline by)
             throws SQLException, InterruptedException {
-        return Wait.until(by, POLL, () -> !checkpointer.mayIgnore(names) || checkpointer.hasCaughtUp());
+        return Wait.until(
+                by, POLL, () -> !checkpointer.mayIgnore(names) || checkpointer.hasCaughtUp());
     }
 }

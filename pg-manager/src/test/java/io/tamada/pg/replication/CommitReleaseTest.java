@@ -24,7 +24,15 @@ class CommitReleaseTest {
                     true      | false | false                 | false        | 0      | CANCEL_WAITS
                     """)
     void releasesOnlyWhatTheNamesNoLongerHoldBack(
-            boolean primary, boolean named, boolean read, boolean waiting, int writes, CommitRelease step) {
-        assertThat(CommitRelease.next(new CommitRelease.Facts(primary, named, read, waiting), writes)).isEqualTo(step);
+            boolean primary,
+            boolean named,
+            boolean read,
+            boolean waiting,
+            int writes,
+            CommitRelease step) {
+        assertThat(
+                        CommitRelease.next(
+                                new CommitRelease.Facts(primary, named, read, waiting), writes))
+                .isEqualTo(step);
     }
 }

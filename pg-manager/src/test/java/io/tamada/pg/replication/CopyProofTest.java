@@ -1,9 +1,9 @@
 package io.tamada.pg.replication;
 
-import io.tamada.ha.model.Timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,8 @@ class CopyProofTest {
     private static final Upstream A = new Upstream.Member(MemberName.of("a"), "postgres://a");
     private static final Upstream B = new Upstream.Member(MemberName.of("b"), "postgres://b");
 
-    private final CopyProof verified = CopyProof.NONE.on(Timeline.of(1)).answered(A, 100, List.of(100)).with("feed");
+    private final CopyProof verified =
+            CopyProof.NONE.on(Timeline.of(1)).answered(A, 100, List.of(100)).with("feed");
 
     @ParameterizedTest
     @CsvSource(
@@ -33,9 +34,15 @@ class CopyProofTest {
                     2147483647       | 2147483647             | -2147483640  | -2147483640    | true
                     """)
     void coversACopyOnceTheFeedbackHasPassedWhatVacuumMayHaveRemoved(
-            @Nullable Integer first, int leaders, @Nullable Integer now, int needed, boolean covered) {
+            @Nullable Integer first,
+            int leaders,
+            @Nullable Integer now,
+            int needed,
+            boolean covered) {
         CopyProof proof =
-                CopyProof.NONE.answered(A, first, List.of(leaders)).answered(A, now, List.of(leaders + 50));
+                CopyProof.NONE
+                        .answered(A, first, List.of(leaders))
+                        .answered(A, now, List.of(leaders + 50));
 
         assertThat(proof.covers(now, needed)).isEqualTo(covered);
     }
@@ -49,7 +56,10 @@ class CopyProofTest {
     /// Vacuum may have removed everything before 200 while there was no feedback.
     @Test
     void trustsNoHorizonFromBeforeAGapInTheFeedback() {
-        assertThat(List.of(verified.copied(List.of("feed")), verified.answered(A, null, List.of(120))))
+        assertThat(
+                        List.of(
+                                verified.copied(List.of("feed")),
+                                verified.answered(A, null, List.of(120))))
                 .noneMatch(proof -> proof.answered(A, 150, List.of(200)).covers(150, 150));
     }
 

@@ -1,12 +1,12 @@
 package io.tamada.pg.replication;
 
-import io.tamada.pg.action.Action;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.port.SlotPlan;
+import io.tamada.pg.action.Action;
 import io.tamada.pg.replication.SlotStep.Reason;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlotChangesTest {
 
     private static final SlotDefinition PHYSICAL = new SlotDefinition.Physical(null);
-    private static final SlotDefinition LOGICAL = new SlotDefinition.Logical("shop", "pgoutput", null);
+    private static final SlotDefinition LOGICAL =
+            new SlotDefinition.Logical("shop", "pgoutput", null);
 
     private static Set<String> words(@Nullable String text) {
         return text == null ? Set.of() : new HashSet<>(Arrays.asList(text.split(" +", -1)));
@@ -46,12 +47,17 @@ class SlotChangesTest {
 
     private static SlotPlan.Wanted wanted(Set<String> is) {
         Lsn position =
-                is.contains("ahead") ? Lsn.of(20) : is.contains("same") ? Lsn.of(10) : is.contains("zero") ? Lsn.ZERO : null;
-        return new SlotPlan.Wanted(is.contains("logical") ? LOGICAL : PHYSICAL, position, is.contains("used"));
+                is.contains("ahead")
+                        ? Lsn.of(20)
+                        : is.contains("same") ? Lsn.of(10) : is.contains("zero") ? Lsn.ZERO : null;
+        return new SlotPlan.Wanted(
+                is.contains("logical") ? LOGICAL : PHYSICAL, position, is.contains("used"));
     }
 
     private static String brief(SlotStep step) {
-        return step instanceof SlotStep.Drop(_, Reason reason) ? reason.name() : step.getClass().getSimpleName();
+        return step instanceof SlotStep.Drop(_, Reason reason)
+                ? reason.name()
+                : step.getClass().getSimpleName();
     }
 
     @ParameterizedTest
@@ -100,7 +106,8 @@ class SlotChangesTest {
                     standby             | logical                     | logical ahead  | AdvanceCopy
                     primary             | logical                     | logical ahead  |
                     """)
-    void bringsOneSlotInLine(String server, @Nullable String is, @Nullable String should, @Nullable String steps) {
+    void bringsOneSlotInLine(
+            String server, @Nullable String is, @Nullable String should, @Nullable String steps) {
         Set<String> given = words(server);
         SlotChanges.Facts facts =
                 new SlotChanges.Facts(
@@ -113,12 +120,19 @@ class SlotChangesTest {
         SlotPlan plan =
                 new SlotPlan(
                         should == null ? Map.of() : Map.of("s", wanted(words(should))),
-                        given.contains("ignored") ? List.of(new SlotDefinition.Matcher("s", null, null, null)) : List.of(),
+                        given.contains("ignored")
+                                ? List.of(new SlotDefinition.Matcher("s", null, null, null))
+                                : List.of(),
                         given.contains("keep"),
                         !given.contains("leaderless"),
                         given.contains("absent") ? Set.of("s") : Set.of());
 
-        assertThat(String.join(" ", SlotChanges.of(facts, plan).stream().map(SlotChangesTest::brief).toList()))
+        assertThat(
+                        String.join(
+                                " ",
+                                SlotChanges.of(facts, plan).stream()
+                                        .map(SlotChangesTest::brief)
+                                        .toList()))
                 .isEqualTo(steps == null ? "" : steps);
     }
 
@@ -136,9 +150,13 @@ class SlotChangesTest {
                     2      | y        | a     | false | Create a
                     3      | y        | a     | false | Create z, Create a
                     """)
-    void absentMembersGiveWayWhenSlotsRunOut(int free, String existing, String live, boolean keep, String steps) {
+    void absentMembersGiveWayWhenSlotsRunOut(
+            int free, String existing, String live, boolean keep, String steps) {
         Map<String, SlotFacts> slots = new HashMap<>();
-        words(existing).forEach(name -> slots.put(name, SlotFacts.physical(false, Lsn.of(name.equals("z") ? 1 : 2))));
+        words(existing)
+                .forEach(name ->
+                        slots.put(
+                                name, SlotFacts.physical(false, Lsn.of(name.equals("z") ? 1 : 2))));
         Map<String, SlotPlan.Wanted> wanted = new HashMap<>();
         words(live + " y z").forEach(name -> wanted.put(name, wanted(Set.of("used"))));
 
@@ -147,14 +165,20 @@ class SlotChangesTest {
                         new SlotChanges.Facts(170_000, false, slots, free, slots.keySet(), null),
                         new SlotPlan(wanted, List.of(), keep, true, Set.of("y", "z")));
 
-        assertThat(planned).map(step -> brief(step) + " " + step.slot()).containsExactly(steps.split(", ", -1));
+        assertThat(planned)
+                .map(step -> brief(step) + " " + step.slot())
+                .containsExactly(steps.split(", ", -1));
     }
 
     @Test
     void aPauseAllowsOnlyTheDropOfASlotThatCannotBeAdvanced() {
         assertThat(Reason.values())
                 .filteredOn(reason -> reason.action().inPause() == Action.InPause.ALLOWED)
-                .containsExactlyInAnyOrder(Reason.HOLDS_BACK_VACUUM, Reason.RESERVES_NO_WAL, Reason.LEFT_BY_PRIMARY, Reason.COPY_LACKS_WAL);
+                .containsExactlyInAnyOrder(
+                        Reason.HOLDS_BACK_VACUUM,
+                        Reason.RESERVES_NO_WAL,
+                        Reason.LEFT_BY_PRIMARY,
+                        Reason.COPY_LACKS_WAL);
     }
 
     @Test
@@ -170,7 +194,15 @@ class SlotChangesTest {
         assertThat(
                         SlotChanges.ofOutdatedCopies(
                                 Set.of("changed", "same", "only-here"),
-                                Map.of("changed", "f", "same", "f", "only-here", "f", "unverified", "f"),
+                                Map.of(
+                                        "changed",
+                                        "f",
+                                        "same",
+                                        "f",
+                                        "only-here",
+                                        "f",
+                                        "unverified",
+                                        "f"),
                                 Map.of("changed", "t", "same", "f", "unverified", "t")))
                 .containsExactly(new SlotStep.Drop("changed", Reason.OTHER_OPTIONS));
     }

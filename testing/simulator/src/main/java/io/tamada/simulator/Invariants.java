@@ -1,20 +1,19 @@
 package io.tamada.simulator;
 
-import io.tamada.simulator.invariant.VerifiedCopiesWork;
-import io.tamada.simulator.invariant.NeededSlotsStay;
-import io.tamada.simulator.invariant.ConsumerSkipsNothing;
-import io.tamada.simulator.invariant.CommitsAreReleased;
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.invariant.ArchiveDelaysNoStream;
 import io.tamada.simulator.invariant.ArchiveStaysRestorable;
 import io.tamada.simulator.invariant.BeliefsAreChecked;
 import io.tamada.simulator.invariant.BystandersStay;
+import io.tamada.simulator.invariant.CommitsAreReleased;
+import io.tamada.simulator.invariant.ConsumerSkipsNothing;
 import io.tamada.simulator.invariant.GainedRoleIsAnnounced;
 import io.tamada.simulator.invariant.GuardIsLastResort;
 import io.tamada.simulator.invariant.GuardStandsDown;
 import io.tamada.simulator.invariant.Judgement;
 import io.tamada.simulator.invariant.LeaseHonoured;
 import io.tamada.simulator.invariant.LostRoleIsAnnounced;
+import io.tamada.simulator.invariant.NeededSlotsStay;
 import io.tamada.simulator.invariant.NoConfirmedCommitLost;
 import io.tamada.simulator.invariant.NofailoverHonoured;
 import io.tamada.simulator.invariant.NothingDeletedWithoutReason;
@@ -29,6 +28,7 @@ import io.tamada.simulator.invariant.TextsAreComplete;
 import io.tamada.simulator.invariant.TimelineGrows;
 import io.tamada.simulator.invariant.TimelineUnique;
 import io.tamada.simulator.invariant.UpgradeLosesNothing;
+import io.tamada.simulator.invariant.VerifiedCopiesWork;
 import io.tamada.simulator.invariant.WaitsEnd;
 import io.tamada.simulator.world.World;
 import io.tamada.simulator.world.WorldObserver;
@@ -57,10 +57,10 @@ public final class Invariants {
                         new PromotionReadsArchive(judgement),
                         new NoConfirmedCommitLost(judgement),
                         new CommitsAreReleased(judgement),
- new ConsumerSkipsNothing(judgement),
- new NeededSlotsStay(judgement, setup::tagsOf),
- new VerifiedCopiesWork(judgement),
- new OneBootstrap(judgement),
+                        new ConsumerSkipsNothing(judgement),
+                        new NeededSlotsStay(judgement, setup::tagsOf),
+                        new VerifiedCopiesWork(judgement),
+                        new OneBootstrap(judgement),
                         new ServingPrimaryStays(judgement, faults::isQuiet),
                         new WaitsEnd(judgement),
                         new BystandersStay(judgement),

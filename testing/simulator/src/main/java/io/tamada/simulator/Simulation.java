@@ -1,6 +1,5 @@
 package io.tamada.simulator;
 
-import io.tamada.simulator.world.Subscriber;
 import io.tamada.ha.model.MemberName;
 import io.tamada.simulator.baton.BatonScheduler;
 import io.tamada.simulator.fault.Fault;
@@ -13,6 +12,7 @@ import io.tamada.simulator.world.Clients;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresServer;
 import io.tamada.simulator.world.Story;
+import io.tamada.simulator.world.Subscriber;
 import io.tamada.simulator.world.Weight;
 import io.tamada.simulator.world.World;
 import java.util.List;
@@ -91,7 +91,9 @@ public final class Simulation {
         SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 1);
         boolean subscribed = SUBSCRIBED.contains(seed % STANDBY_ONE_IN);
         Wishes all = subscribed ? wishes.with("slots", Subscriber.SETTING) : wishes;
-        this.setup = ClusterSetup.draw(random, seed % STANDBY_ONE_IN == 0 ? all.asStandbyCluster() : all);
+        this.setup =
+                ClusterSetup.draw(
+                        random, seed % STANDBY_ONE_IN == 0 ? all.asStandbyCluster() : all);
         this.lengthNanos = (long) ((hours == 0 ? setup.hours() : hours) * HOUR);
         this.scheduler = new BatonScheduler(random.nextLong());
         this.world = new World(scheduler, setup.guarded(), story);

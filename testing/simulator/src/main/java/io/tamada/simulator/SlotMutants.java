@@ -51,7 +51,9 @@ final class SlotMutants {
                         new ReplicationPlans() {
                             @Override
                             public List<SlotStep.Drop> outdatedCopies(
-                                    Set<String> verified, Map<String, String> own, Map<String, String> leaders) {
+                                    Set<String> verified,
+                                    Map<String, String> own,
+                                    Map<String, String> leaders) {
                                 return List.of();
                             }
                         }),
@@ -60,19 +62,23 @@ final class SlotMutants {
                         "a copy of a logical slot is verified although vacuum ran before the feedback arrived",
                         new ReplicationPlans() {
                             @Override
-                            public boolean covers(CopyProof proof, @Nullable Integer kept, int needed) {
+                            public boolean covers(
+                                    CopyProof proof, @Nullable Integer kept, int needed) {
                                 return kept != null && needed >= kept;
                             }
                         }),
                 new Mutant(
                         "checkpoint-holds-commits",
                         "commits wait for the checkpointer after the last synchronous standby is removed",
-                        commits((_, step) -> step == CommitRelease.CANCEL_WAITS ? CommitRelease.DONE : step)),
+                        commits((_, step) ->
+                                step == CommitRelease.CANCEL_WAITS ? CommitRelease.DONE : step)),
                 new Mutant(
                         "required-waits-are-cancelled",
                         "the waits of commits are cancelled although standbys are named",
                         commits((facts, step) ->
-                                facts.primary() && facts.named() ? CommitRelease.CANCEL_WAITS : step)));
+                                facts.primary() && facts.named()
+                                        ? CommitRelease.CANCEL_WAITS
+                                        : step)));
     }
 
     private static ReplicationPlans steps(BiConsumer<SlotChanges.Facts, List<SlotStep>> change) {
@@ -86,7 +92,8 @@ final class SlotMutants {
         };
     }
 
-    private static ReplicationPlans commits(BiFunction<CommitRelease.Facts, CommitRelease, CommitRelease> change) {
+    private static ReplicationPlans commits(
+            BiFunction<CommitRelease.Facts, CommitRelease, CommitRelease> change) {
         return new ReplicationPlans() {
             @Override
             public CommitRelease commits(CommitRelease.Facts facts, int writes) {
@@ -96,11 +103,12 @@ final class SlotMutants {
     }
 
     private static void dropInactive(SlotChanges.Facts facts, List<SlotStep> steps) {
-        facts.slots().forEach((name, slot) -> {
-            if (!facts.standby() && !slot.active()) {
-                steps.add(new SlotStep.Drop(name, SlotStep.Reason.NOT_REQUIRED));
-            }
-        });
+        facts.slots()
+                .forEach((name, slot) -> {
+                    if (!facts.standby() && !slot.active()) {
+                        steps.add(new SlotStep.Drop(name, SlotStep.Reason.NOT_REQUIRED));
+                    }
+                });
     }
 
     private static SlotStep toTheEnd(SlotStep step) {
@@ -110,11 +118,18 @@ final class SlotMutants {
     }
 
     private static void recreateInvalidated(SlotChanges.Facts facts, List<SlotStep> steps) {
-        facts.slots().forEach((name, slot) -> {
-            if (!facts.standby() && slot.lost() && slot.logical()) {
-                steps.add(new SlotStep.Drop(name, SlotStep.Reason.INVALIDATED));
-                steps.add(new SlotStep.Create(name, new SlotDefinition.Logical(String.valueOf(slot.database()), String.valueOf(slot.plugin()), null)));
-            }
-        });
+        facts.slots()
+                .forEach((name, slot) -> {
+                    if (!facts.standby() && slot.lost() && slot.logical()) {
+                        steps.add(new SlotStep.Drop(name, SlotStep.Reason.INVALIDATED));
+                        steps.add(
+                                new SlotStep.Create(
+                                        name,
+                                        new SlotDefinition.Logical(
+                                                String.valueOf(slot.database()),
+                                                String.valueOf(slot.plugin()),
+                                                null)));
+                    }
+                });
     }
 }

@@ -17,8 +17,12 @@ class LogicalSlotsTest {
     private record Cluster(Scenario s, Subscriber subscriber) {
 
         static Cluster of(Variant variant) {
-            Map<String, Object> settings = Map.of("synchronous_mode", "quorum", "slots", Subscriber.SETTING);
-            Scenario s = Scenario.of(variant, Scenario.setup(List.of("a", "b", "c"), settings, Map.of(), true));
+            Map<String, Object> settings =
+                    Map.of("synchronous_mode", "quorum", "slots", Subscriber.SETTING);
+            Scenario s =
+                    Scenario.of(
+                            variant,
+                            Scenario.setup(List.of("a", "b", "c"), settings, Map.of(), true));
             Cluster cluster = new Cluster(s, s.useSubscriber());
             s.passTtls(2);
             return cluster;

@@ -1,6 +1,5 @@
 package io.tamada.simulator;
 
-import io.tamada.simulator.world.Subscriber;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.HaNode;
@@ -25,6 +24,7 @@ import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresServer;
 import io.tamada.simulator.world.Story;
 import io.tamada.simulator.world.Streaming;
+import io.tamada.simulator.world.Subscriber;
 import io.tamada.simulator.world.Weight;
 import io.tamada.simulator.world.World;
 import java.time.Duration;

@@ -12,8 +12,10 @@ import org.junit.jupiter.api.Test;
 class WaitingCommitsTest {
 
     private static Scenario of(Variant variant, boolean strict) {
-        Map<String, Object> settings = Map.of("synchronous_mode", true, "synchronous_mode_strict", strict);
-        Scenario s = Scenario.of(variant, Scenario.setup(List.of("a", "b"), settings, Map.of(), true));
+        Map<String, Object> settings =
+                Map.of("synchronous_mode", true, "synchronous_mode_strict", strict);
+        Scenario s =
+                Scenario.of(variant, Scenario.setup(List.of("a", "b"), settings, Map.of(), true));
         s.useSlowCheckpointer();
         s.happens(new Fault.StopStreaming("b"));
         s.pass(Duration.ofSeconds(55));
@@ -26,13 +28,15 @@ class WaitingCommitsTest {
 
         assertThat(s.isWrittenTo()).isTrue();
         assertThat(s.broken()).isEmpty();
-        assertThat(of(Mutants.named("checkpoint-holds-commits"), false).broken()).containsExactly("CommitsAreReleased");
+        assertThat(of(Mutants.named("checkpoint-holds-commits"), false).broken())
+                .containsExactly("CommitsAreReleased");
     }
 
     @Test
     void commitsKeepWaitingInStrictMode() {
         assertThat(afterFailover(Variant.PRODUCTION)).isEmpty();
-        assertThat(afterFailover(Mutants.named("required-waits-are-cancelled"))).contains("NoConfirmedCommitLost");
+        assertThat(afterFailover(Mutants.named("required-waits-are-cancelled")))
+                .contains("NoConfirmedCommitLost");
     }
 
     private static List<String> afterFailover(Variant variant) {

@@ -15,8 +15,9 @@ public final class ConsumerSkipsNothing extends Watching {
     @Override
     public void decoding(PostgresServer server, long requested, long confirmed) {
         if (confirmed > requested) {
-            violated("%s skips the changes from %d to %d without an error"
-                    .formatted(server.machine().name(), requested, confirmed));
+            violated(
+                    "%s skips the changes from %d to %d without an error"
+                            .formatted(server.machine().name(), requested, confirmed));
         }
     }
 }

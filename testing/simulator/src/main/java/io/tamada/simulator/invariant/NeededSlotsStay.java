@@ -38,13 +38,16 @@ public final class NeededSlotsStay extends Watching {
     public void droppingSlot(PostgresServer server, String name) {
         String leader = server.machine().name();
         Slot slot = server.slots().get(name);
-        if (slot == null || !server.isWritable() || !leader.equals(world().store().value("leader"))) {
+        if (slot == null
+                || !server.isWritable()
+                || !leader.equals(world().store().value("leader"))) {
             return;
         }
         boolean needed =
                 slot.isLogical()
                         ? !server.slots().isInvalidated(slot)
-                        : !server.isShortOfSpace() && world().machines().stream().anyMatch(m -> needs(m, name));
+                        : !server.isShortOfSpace()
+                                && world().machines().stream().anyMatch(m -> needs(m, name));
         if (needed) {
             violated(leader + " drops the slot " + name);
         }

@@ -31,9 +31,11 @@ public final class VerifiedCopiesWork extends Watching {
 
     @Override
     public void copyVerified(PostgresServer standby, Slot copy, PostgresServer leader) {
-        if (leader.isWritable() && (leader.slots().lacksRows(copy) || !leader.slots().retainsRowsOf(copy))) {
-            violated("%s has verified %s, whose catalog rows %s does not retain"
-                    .formatted(standby.machine().name(), copy, leader.machine().name()));
+        if (leader.isWritable()
+                && (leader.slots().lacksRows(copy) || !leader.slots().retainsRowsOf(copy))) {
+            violated(
+                    "%s has verified %s, whose catalog rows %s does not retain"
+                            .formatted(standby.machine().name(), copy, leader.machine().name()));
         }
     }
 
@@ -62,7 +64,9 @@ public final class VerifiedCopiesWork extends Watching {
         }
         String name = world().store().value("leader");
         Machine leader = name == null ? null : world().machine(name);
-        if (leader == null || !leader.postgres().isWritable() || !server.streamsFrom(leader.postgres())) {
+        if (leader == null
+                || !leader.postgres().isWritable()
+                || !server.streamsFrom(leader.postgres())) {
             return false;
         }
         Slot copy = server.slots().get(Subscriber.SLOT);

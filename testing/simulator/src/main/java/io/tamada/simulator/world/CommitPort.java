@@ -44,7 +44,8 @@ final class CommitPort {
 
     void maintain(LocalPostgres seen) {
         if (seen.running() != null) {
-            boolean none = seen instanceof LocalPostgres.Primary && server.configuredStandbys().isEmpty();
+            boolean none =
+                    seen instanceof LocalPostgres.Primary && server.configuredStandbys().isEmpty();
             if (none && !hadNone) {
                 start();
             }
@@ -97,7 +98,8 @@ final class CommitPort {
                     server.writeUncommitted(MESSAGE_BYTES);
                 }
                 case CANCEL_WAITS ->
-                        actions.perform(Action.CANCEL_COMMIT_WAITS, "simulated", server::cancelWaits);
+                        actions.perform(
+                                Action.CANCEL_COMMIT_WAITS, "simulated", server::cancelWaits);
             }
             lookIn(step.pause(writes).toNanos());
         }

@@ -1,12 +1,10 @@
 package io.tamada.simulator.world;
 
-import io.tamada.ha.model.SlotFacts;
-import java.util.function.Supplier;
-import java.util.Map;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PendingRestart;
+import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
@@ -15,6 +13,8 @@ import io.tamada.simulator.world.PostgresServer.Phase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 
 /// Builds the agent's observation of a simulated server.
 final class Looks {
@@ -23,7 +23,11 @@ final class Looks {
 
     private Looks() {}
 
-    static LocalPostgres of(PostgresServer server, Duration inPhase, LocalPostgres stopped, Supplier<Map<String, SlotFacts>> slots) {
+    static LocalPostgres of(
+            PostgresServer server,
+            Duration inPhase,
+            LocalPostgres stopped,
+            Supplier<Map<String, SlotFacts>> slots) {
         return switch (server.phase()) {
             case DOWN -> stopped;
             case STARTING ->
@@ -70,7 +74,8 @@ final class Looks {
                 slots);
     }
 
-    private static LocalPostgres.Standby standby(PostgresServer server, Map<String, SlotFacts> slots) {
+    private static LocalPostgres.Standby standby(
+            PostgresServer server, Map<String, SlotFacts> slots) {
         DataDirectory data = server.data();
         Replication source = server.source();
         boolean streams = source != null && source.isOpenAtStandby();
@@ -87,7 +92,8 @@ final class Looks {
                 source != null && streams ? source.sourceEnd() : null);
     }
 
-    private static LocalPostgres.Primary primary(PostgresServer server, Map<String, SlotFacts> slots) {
+    private static LocalPostgres.Primary primary(
+            PostgresServer server, Map<String, SlotFacts> slots) {
         DataDirectory data = server.data();
         return new LocalPostgres.Primary(
                 facts(server, slots),

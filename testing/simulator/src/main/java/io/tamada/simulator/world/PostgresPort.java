@@ -1,6 +1,5 @@
 package io.tamada.simulator.world;
 
-import io.tamada.pg.action.Actions;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Lineage;
@@ -182,7 +181,8 @@ public final class PostgresPort implements PostgresControl {
         return Looks.of(
                 server,
                 Duration.ofNanos(world.scheduler().nowNanos() - server.phaseSince()),
-                stopped(), slots::probe);
+                stopped(),
+                slots::probe);
     }
 
     /// Whether the agent needs a login and cannot get one. A starting or stopping server is
@@ -350,7 +350,7 @@ public final class PostgresPort implements PostgresControl {
                 return slots.prove(proof);
             }
             case PostgresOrder.Configure _ -> {
-                // The server's parameters are not simulated.
+                // Done above.
             }
         }
         return new OrderResult.Done();

@@ -734,7 +734,8 @@ public final class PostgresServer {
         if (phase != Phase.PRIMARY || !machine.isRunning() || hung) {
             return;
         }
-        boolean waits = (!syncNames.isNobody() || isCheckpointerBehind()) && !world.hasLocalCommits();
+        boolean waits =
+                (!syncNames.isNobody() || isCheckpointerBehind()) && !world.hasLocalCommits();
         acknowledge(waits ? releasedUpTo : Long.MAX_VALUE);
     }
 
@@ -746,7 +747,8 @@ public final class PostgresServer {
     ///
     /// @return their positions
     List<String> cancelWaits() {
-        List<String> waiting = pending.stream().map(commit -> Long.toString(commit.position())).toList();
+        List<String> waiting =
+                pending.stream().map(commit -> Long.toString(commit.position())).toList();
         acknowledge(Long.MAX_VALUE);
         return waiting;
     }
@@ -772,7 +774,10 @@ public final class PostgresServer {
     private void reloadSyncNames() {
         boolean named = !syncNames.isNobody();
         syncNames = SyncNames.parse(data().effectiveNames());
-        if (named && syncNames.isNobody() && world.hasSlowCheckpointer() && phaseSince < world.scheduler().nowNanos()) {
+        if (named
+                && syncNames.isNobody()
+                && world.hasSlowCheckpointer()
+                && phaseSince < world.scheduler().nowNanos()) {
             checkpointerBehindUntil = world.scheduler().nowNanos() + IMMEDIATE_CHECKPOINT;
             later(IMMEDIATE_CHECKPOINT, this::release);
         }

@@ -1,7 +1,5 @@
 package io.tamada.simulator.world;
 
-import java.util.Set;
-import java.util.Map;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SystemId;
@@ -14,6 +12,8 @@ import io.tamada.pg.task.BlockerPlan;
 import io.tamada.simulator.baton.Reply;
 import io.tamada.simulator.world.PostgresServer.Phase;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +105,8 @@ final class PostgresTasks {
             case PostgresTask.Promote promote -> promote(promote);
             case PostgresTask.Rewind(Upstream source) -> rewind(source);
             case PostgresTask.CrashRecovery() -> crashRecovery();
-            case PostgresTask.CopyLogicalSlots(Upstream leader, Set<String> names) -> copySlots(leader, names);
+            case PostgresTask.CopyLogicalSlots(Upstream leader, Set<String> names) ->
+                    copySlots(leader, names);
             case PostgresTask.Reinitialize(Upstream source, _) -> {
                 if (reachable(source) == null) {
                     yield failed(NO_ANSWER);
@@ -222,7 +223,8 @@ final class PostgresTasks {
         takeTime(10 * MILLIS, 2 * SECONDS);
         if (copies.isEmpty()
                 || server.phase() != Phase.STANDBY
-                || copies.values().stream().anyMatch(slot -> slot.position() > server.data().position)) {
+                || copies.values().stream()
+                        .anyMatch(slot -> slot.position() > server.data().position)) {
             return failed("the slots cannot be copied now");
         }
         shutDown(Mode.FAST, null, false);

@@ -56,7 +56,10 @@ public record Slot(
     /// Feedback sets or clears a `catalog_xmin`, and never lowers it, as in
     /// `PhysicalReplicationSlotNewXmin`.
     Slot withFeedback(boolean on, @Nullable Long needed) {
-        Long kept = catalogXmin != null && needed != null && needed < catalogXmin ? catalogXmin : needed;
+        Long kept =
+                catalogXmin != null && needed != null && needed < catalogXmin
+                        ? catalogXmin
+                        : needed;
         return new Slot(restart, null, on, on ? kept : null, false, since);
     }
 

@@ -1,10 +1,10 @@
 package io.tamada.simulator.world;
 
-import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
@@ -81,10 +81,16 @@ final class SlotPort {
         data.feedback =
                 data.standbySignal
                         && plan.wanted().values().stream()
-                                .anyMatch(slot -> slot.definition() instanceof SlotDefinition.Logical);
+                                .anyMatch(slot ->
+                                        slot.definition() instanceof SlotDefinition.Logical);
         SlotChanges.Facts facts =
                 new SlotChanges.Facts(
-                        Looks.VERSION, data.standbySignal, slots.facts(), Slots.MAX - data.slots.size(), probed, null);
+                        Looks.VERSION,
+                        data.standbySignal,
+                        slots.facts(),
+                        Slots.MAX - data.slots.size(),
+                        probed,
+                        null);
         List<String> problems = new ArrayList<>();
         Set<String> notDropped = new HashSet<>();
         for (SlotStep step : plans.get().slots(facts, plan)) {
@@ -92,7 +98,9 @@ final class SlotPort {
                 notDropped.add(step.slot());
             }
         }
-        return problems.isEmpty() ? OrderResult.DONE : new OrderResult.Failed(String.join("; ", problems));
+        return problems.isEmpty()
+                ? OrderResult.DONE
+                : new OrderResult.Failed(String.join("; ", problems));
     }
 
     /// @return false if a slot was to be dropped, and stays
@@ -112,10 +120,14 @@ final class SlotPort {
             case SlotStep.AdvanceCopy(String name, _, var position) -> {
                 Slot copy = Objects.requireNonNull(slots.get(name));
                 if (slots.isInvalidated(copy)) {
-                    return take(SlotChanges.afterFailedAdvance(name, "55000", "it is invalidated"), problems);
+                    return take(
+                            SlotChanges.afterFailedAdvance(name, "55000", "it is invalidated"),
+                            problems);
                 }
                 if (slots.lacksWal(copy)) {
-                    return take(SlotChanges.afterFailedAdvance(name, "58P01", "its WAL is gone"), problems);
+                    return take(
+                            SlotChanges.afterFailedAdvance(name, "58P01", "its WAL is gone"),
+                            problems);
                 }
                 slots.advance(name, position);
             }
@@ -125,7 +137,8 @@ final class SlotPort {
     }
 
     private boolean drop(SlotStep.Drop step) {
-        return !actions.perform(step.reason().action(), step.reason().text(), () -> slots.drop(step.slot()))
+        return !actions.perform(
+                        step.reason().action(), step.reason().text(), () -> slots.drop(step.slot()))
                 .isEmpty();
     }
 
@@ -140,14 +153,20 @@ final class SlotPort {
                 proof.answered(
                         order.leader(),
                         kept,
-                        logical(leader).values().stream().map(SlotPort::catalogXmin).filter(Objects::nonNull).toList());
-        logical(server).forEach((name, copy) -> {
-            Integer needed = catalogXmin(copy);
-            if (needed != null && !proof.verified().contains(name) && plans.get().covers(proof, kept, needed)) {
-                proof = proof.with(name);
-                server.machine().oracle().copyVerified(server, copy, leader);
-            }
-        });
+                        logical(leader).values().stream()
+                                .map(SlotPort::catalogXmin)
+                                .filter(Objects::nonNull)
+                                .toList());
+        logical(server)
+                .forEach((name, copy) -> {
+                    Integer needed = catalogXmin(copy);
+                    if (needed != null
+                            && !proof.verified().contains(name)
+                            && plans.get().covers(proof, kept, needed)) {
+                        proof = proof.with(name);
+                        server.machine().oracle().copyVerified(server, copy, leader);
+                    }
+                });
         return OrderResult.DONE;
     }
 
@@ -166,11 +185,18 @@ final class SlotPort {
     void maintain(LocalPostgres seen) {
         Upstream asked = proof.leader();
         long now = server.machine().clock().nanos();
-        if (seen instanceof LocalPostgres.Standby standby && standby.isStreaming() && asked != null && now >= optionsDueNanos) {
+        if (seen instanceof LocalPostgres.Standby standby
+                && standby.isStreaming()
+                && asked != null
+                && now >= optionsDueNanos) {
             optionsDueNanos = now + OPTIONS_INTERVAL;
             PostgresServer leader = reachable.apply(asked);
-            if (leader != null && leader.phase() == PostgresServer.Phase.PRIMARY && server.phase() == PostgresServer.Phase.STANDBY) {
-                plans.get().outdatedCopies(proof.verified(), options(server), options(leader)).forEach(this::drop);
+            if (leader != null
+                    && leader.phase() == PostgresServer.Phase.PRIMARY
+                    && server.phase() == PostgresServer.Phase.STANDBY) {
+                plans.get()
+                        .outdatedCopies(proof.verified(), options(server), options(leader))
+                        .forEach(this::drop);
             }
         }
     }
@@ -189,7 +215,9 @@ final class SlotPort {
         }
         Map<String, Slot> found = logical(leader);
         found.keySet().retainAll(names);
-        found.values().removeIf(slot -> leader.slots().isInvalidated(slot) || leader.slots().lacksWal(slot));
+        found.values()
+                .removeIf(slot ->
+                        leader.slots().isInvalidated(slot) || leader.slots().lacksWal(slot));
         return found;
     }
 

@@ -75,7 +75,9 @@ public record Slots(World world, PostgresServer server) {
     void takeFeedback(Replication stream) {
         Slots theirs = stream.standby.slots();
         boolean on = stream.standby.data().feedback;
-        all().computeIfPresent(slotOf(stream), (_, slot) -> slot.withFeedback(on, on ? theirs.catalogXmin() : null));
+        all().computeIfPresent(
+                        slotOf(stream),
+                        (_, slot) -> slot.withFeedback(on, on ? theirs.catalogXmin() : null));
     }
 
     /// Returns the oldest transaction whose catalog rows a valid slot needs; null if none.
@@ -118,7 +120,10 @@ public record Slots(World world, PostgresServer server) {
     private boolean lacksRowsAfter(Slot slot, long position) {
         Long needed = slot.isLogical() ? slot.catalogXmin() : null;
         Map.Entry<Long, Long> last = needed == null ? null : server.data().branch.lastVacuum(end());
-        return needed != null && last != null && last.getKey() > position && last.getValue() > needed;
+        return needed != null
+                && last != null
+                && last.getKey() > position
+                && last.getValue() > needed;
     }
 
     boolean lacksWal(Slot slot) {
@@ -131,7 +136,8 @@ public record Slots(World world, PostgresServer server) {
                 .anyMatch(slot ->
                         !slot.isLogical()
                                 && slot.catalogXmin() != null
-                                && slot.catalogXmin() <= Objects.requireNonNull(logical.catalogXmin()));
+                                && slot.catalogXmin()
+                                        <= Objects.requireNonNull(logical.catalogXmin()));
     }
 
     /// A physical slot begins at the redo point, and a logical one at the end of the WAL.
@@ -140,14 +146,18 @@ public record Slots(World world, PostgresServer server) {
     boolean create(String name, boolean logical) {
         WalDisk disk = server.walDisk();
         long position = server.data().position;
-        Slot slot = logical ? Slot.logical(position) : Slot.physical(disk == null ? position : disk.redo());
+        Slot slot =
+                logical
+                        ? Slot.logical(position)
+                        : Slot.physical(disk == null ? position : disk.redo());
         return all().size() < MAX && all().putIfAbsent(name, slot) == null;
     }
 
     /// Moves an inactive slot, at most to the end of the flushed or replayed WAL.
     void advance(String name, Lsn target) {
         if (!isActive(name)) {
-            all().computeIfPresent(name, (_, slot) -> slot.advanced(Math.min(target.value(), end())));
+            all().computeIfPresent(
+                            name, (_, slot) -> slot.advanced(Math.min(target.value(), end())));
         }
     }
 

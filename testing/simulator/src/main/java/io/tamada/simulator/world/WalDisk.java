@@ -34,10 +34,7 @@ record WalDisk(Weight weight, PostgresServer server) {
         if (redo > data.redo) {
             server.followers().forEach(server.slots()::confirm);
             data.redo = redo;
-            data.oldest =
-                    Math.max(
-                            data.oldest,
-                            server.slots().oldestWal(redo));
+            data.oldest = Math.max(data.oldest, server.slots().oldestWal(redo));
         }
     }
 

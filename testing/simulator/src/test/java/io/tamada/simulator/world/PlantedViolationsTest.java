@@ -3,7 +3,6 @@ package io.tamada.simulator.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.Precondition;
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Tags;

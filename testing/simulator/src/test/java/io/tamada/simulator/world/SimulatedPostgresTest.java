@@ -1,6 +1,5 @@
 package io.tamada.simulator.world;
 
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresControl;
