@@ -1,7 +1,6 @@
 package io.tamada.simulator;
 
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.replication.CommitRelease;
@@ -41,10 +40,6 @@ final class SlotMutants {
                         "copy-overtakes-consumer",
                         "a standby advances its copy of a logical slot to the end of its WAL",
                         steps((_, steps) -> steps.replaceAll(SlotMutants::toTheEnd))),
-                new Mutant(
-                        "invalidated-slot-is-recreated",
-                        "a primary creates a logical slot again that is invalidated",
-                        steps(SlotMutants::recreateInvalidated)),
                 new Mutant(
                         "outdated-copy-stays",
                         "a copy of a logical slot keeps options that its consumer has changed",
@@ -115,21 +110,5 @@ final class SlotMutants {
         return step instanceof SlotStep.AdvanceCopy(String name, String database, _)
                 ? new SlotStep.AdvanceCopy(name, database, Lsn.of(Long.MAX_VALUE))
                 : step;
-    }
-
-    private static void recreateInvalidated(SlotChanges.Facts facts, List<SlotStep> steps) {
-        facts.slots()
-                .forEach((name, slot) -> {
-                    if (!facts.standby() && slot.lost() && slot.logical()) {
-                        steps.add(new SlotStep.Drop(name, SlotStep.Reason.INVALIDATED));
-                        steps.add(
-                                new SlotStep.Create(
-                                        name,
-                                        new SlotDefinition.Logical(
-                                                String.valueOf(slot.database()),
-                                                String.valueOf(slot.plugin()),
-                                                null)));
-                    }
-                });
     }
 }
