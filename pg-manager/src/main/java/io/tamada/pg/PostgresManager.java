@@ -264,6 +264,8 @@ public final class PostgresManager implements PostgresControl {
     /// Returns what the periodic checks of the running server have seen, for
     /// `HostProgram.observations`.
     ///
+    /// For the engine alone.
+    ///
     /// @hidden
     @SuppressWarnings({"exports", "InvalidBlockTag"})
     public MemberObservations observations() {
@@ -278,6 +280,8 @@ public final class PostgresManager implements PostgresControl {
     }
 
     /// Whether the server rejected the superuser's name or password in the last [#look].
+    ///
+    /// For the engine alone.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
@@ -374,9 +378,11 @@ public final class PostgresManager implements PostgresControl {
         return parts.changes.listen(wakeUp);
     }
 
+    /// For the engine alone.
+    ///
     /// @hidden
     @Override
-    @SuppressWarnings("exports")
+    @SuppressWarnings({"exports", "InvalidBlockTag"}) // Error Prone does not know `@hidden`.
     public Subscription onAction(Consumer<ServerAction> journal) {
         return parts.actions.reportTo(journal);
     }

@@ -130,7 +130,7 @@ public interface PostgresControl extends AutoCloseable {
     /// Registers the journal for the drops, kills and deletions. They are reported on any thread.
     ///
     /// @hidden
-    @SuppressWarnings("exports")
+    @SuppressWarnings({"exports", "InvalidBlockTag"}) // Error Prone does not know `@hidden`.
     default Subscription onAction(Consumer<ServerAction> journal) {
         return () -> {};
     }
