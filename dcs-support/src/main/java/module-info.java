@@ -38,6 +38,12 @@ open module io.tamada.dcs {
             io.tamada.ctl,
             io.tamada.rest,
             io.tamada.simulator;
+    exports io.tamada.dcs.config to
+            io.tamada.client,
+            io.tamada.rest;
+    exports io.tamada.dcs.journal to
+            io.tamada.client,
+            io.tamada.rest;
     exports io.tamada.dcs.tls to
             io.tamada.client,
             io.tamada.dcs.consul,

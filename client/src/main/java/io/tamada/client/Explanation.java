@@ -1,8 +1,8 @@
 package io.tamada.client;
 
 import io.tamada.client.internal.journal.ClusterJournal;
-import io.tamada.client.internal.journal.JournalRecord;
-import io.tamada.client.internal.journal.JournalSummary;
+import io.tamada.dcs.journal.JournalRecord;
+import io.tamada.dcs.journal.JournalSummary;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Instant;
 import java.util.List;
@@ -16,7 +16,7 @@ public final class Explanation {
 
     Explanation(ClusterJournal journal) {
         this.journal = journal;
-        summary = JournalSummary.of(journal);
+        summary = journal.summary();
     }
 
     /// Returns the members that were asked.

@@ -50,6 +50,7 @@ public final class FakeNode implements HaNode {
     final List<JournalEntry> journal = new ArrayList<>();
     final Map<MemberName, PeerAnswer> peerAnswers = new HashMap<>();
     volatile HaStatus status;
+    volatile boolean terminating;
 
     /// The status documents of other members, by member name and path.
     final Map<String, String> documents = new ConcurrentHashMap<>();
@@ -80,6 +81,11 @@ public final class FakeNode implements HaNode {
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    @Override
+    public boolean isTerminating() {
+        return terminating;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.tamada.ha.model.MemberStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -81,6 +82,26 @@ class VerdictTest {
                 .contains("\"state\": \"degraded\"", "member_unreachable", "\"possible\": false");
         assertThat(get("/metrics"))
                 .contains("tamada_cluster_health{scope=\"batman\",name=\"pg0\"} 1\n");
+    }
+
+    @Test
+    void anAgentThatTerminatesDoesNotJudgeTheOthers() throws IOException {
+        node.onForward = () -> node.terminating = true;
+        for (String path : List.of("/verdict", "/plan?action=pause", "/leader-changes")) {
+            assertThat(get(path)).isEqualTo("This member is shutting down");
+        }
+    }
+
+    @Test
+    void aPlanNamesWhatIsMissingWithoutTheLastStandby() throws IOException {
+        assertThat(get("/plan?action=restart&member=pg1"))
+                .contains("\"possible\": true", "no_failover")
+                .doesNotContain("commits_");
+        assertThat(get("/plan?action=reinitialize&member=pg0"))
+                .contains("\"possible\": false", "is_leader");
+        assertThat(get("/plan?action=restart&member=pg9"))
+                .contains("\"possible\": false", "no_such_member");
+        assertThat(RawHttp.get(server.address(), "/plan?action=restart").status()).isEqualTo(400);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.tamada.client.Outcome;
 import io.tamada.client.Reason;
 import io.tamada.client.RestartOptions;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.health.internal.RestartOrder;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Lsn;

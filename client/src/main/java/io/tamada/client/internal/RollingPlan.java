@@ -3,6 +3,7 @@ package io.tamada.client.internal;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.Reason;
 import io.tamada.client.RestartStep;
+import io.tamada.dcs.health.internal.ActionPlan;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
 import java.util.ArrayList;
@@ -111,12 +112,7 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
     boolean isDispensable(MemberStatus standby) {
         return !isSynchronous(standby)
                 || view.members().stream()
-                        .anyMatch(m ->
-                                !m.name().equals(standby.name())
-                                        && !view.isLeader(m)
-                                        && "streaming".equals(m.replicationState())
-                                        && !m.tags().noSync()
-                                        && m.tags().replicateFrom() == null);
+                        .anyMatch(m -> ActionPlan.canReplace(m, standby, view.view()));
     }
 
     /// @throws InvalidRequest unless it is [dispensable][#isDispensable]

@@ -8,7 +8,8 @@ import java.util.stream.Collectors;
 public final class Refusals {
 
     private static final Pattern FALLBACK =
-            Pattern.compile(": using .*$|(:|; it is) ignored$|(?<=: )ignored; ");
+            Pattern.compile(
+                    ": using .*$|(:|; it is) ignored$|; the default is used$|(?<=: )ignored; ");
 
     private Refusals() {}
 

@@ -24,6 +24,7 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Nobody leads.
@@ -48,6 +49,26 @@ class ElectionRulesTest {
         assertThat(reasonsAfter(PostgresState.CRASHED))
                 .anyMatch(line -> line.startsWith("b is unreachable"))
                 .noneMatch(line -> line.contains("shut down"));
+    }
+
+    @Test
+    void the_winner_records_the_former_leader_and_why_its_term_ended() {
+        assertThat(factsOf(given().nobodyLeads().member("b", m -> m.state(PostgresState.STOPPED))))
+                .isEqualTo(Map.of("former_leader", "b", "cause", "shutdown"));
+        assertThat(factsOf(race().switchover("b", "a")))
+                .isEqualTo(Map.of("former_leader", "b", "cause", "switchover"));
+        assertThat(factsOf(race().failoverTo("a"))).containsEntry("cause", "manual_failover");
+    }
+
+    @Test
+    void a_request_that_the_former_leader_has_won_is_not_the_cause() {
+        Given asked = given().nobodyLeads().switchover("c", "b");
+        asked.turn().never(Rule.WIN_RACE);
+        assertThat(factsOf(asked.later(Given.TTL))).isEqualTo(Map.of("former_leader", "b"));
+    }
+
+    private static Map<String, String> factsOf(Given given) {
+        return given.peer("c", standbyAt(1000)).turn().decided(Rule.WIN_RACE).facts();
     }
 
     private static List<String> reasonsAfter(PostgresState ofLeader) {

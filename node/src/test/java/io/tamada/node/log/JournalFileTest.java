@@ -140,7 +140,9 @@ class JournalFileTest {
             awaitWritten(3);
         }
         try (JournalFile journal = start(settings(Map.of()))) {
-            assertThat(sequences(journal.earlier(1000))).containsExactly(1L, 2L, 3L);
+            List<JournalEntry> earlier = journal.earlier(1000);
+            assertThat(sequences(earlier)).containsExactly(1L, 2L, 3L);
+            assertThat(earlier.getLast().facts()).containsEntry("former_leader", "pg0");
         }
         assertThat(file()).content().doesNotContain(PASSWORD).contains("second, with");
     }

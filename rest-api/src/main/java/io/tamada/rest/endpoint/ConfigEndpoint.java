@@ -32,6 +32,9 @@ public final class ConfigEndpoint {
     /// The query parameter that validates a change without applying it.
     public static final String DRY_RUN = "dry_run";
 
+    static final Response NO_CONFIG =
+            Response.error(503, ErrorCode.NOT_READY, "There is no valid configuration in the DCS");
+
     private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(1);
 
     /// Each conflict means that another change has been stored.
@@ -82,14 +85,16 @@ public final class ConfigEndpoint {
             throws InterruptedException {
         Versioned<ConfigDocument> current = view.config();
         if (current == null) {
-            return Response.error(
-                    503, ErrorCode.NOT_READY, "There is no valid configuration in the DCS");
+            return NO_CONFIG;
         }
         ConfigDocument patched = current.value().patched(patch);
         Response precheck = precheck(request, view, patched);
-        if (precheck != null) {
-            return precheck;
-        }
+        return precheck != null ? precheck : store(current, patched);
+    }
+
+    /// Replaces the configuration unless it has changed meanwhile.
+    Response store(Versioned<ConfigDocument> current, ConfigDocument patched)
+            throws InterruptedException {
         if (patched.equals(current.value())) {
             return Response.json(200, patched.root());
         }
@@ -120,6 +125,22 @@ public final class ConfigEndpoint {
     /// Returns null if the change must be written.
     private static @Nullable Response precheck(
             Request request, ClusterView view, ConfigDocument after) {
+        Response refusal = refusal(view, after);
+        if (refusal != null || !request.isAsked(DRY_RUN)) {
+            return refusal;
+        }
+        ConfigDocument before =
+                view.config() == null ? ConfigDocument.EMPTY : view.config().value();
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("config", after.root());
+        result.put(
+                "notes",
+                added(ClusterSettings.of(before).problems(), ClusterSettings.of(after).problems()));
+        return Response.json(200, result);
+    }
+
+    /// Returns why the configuration cannot be stored; null if it can.
+    static @Nullable Response refusal(ClusterView view, ConfigDocument after) {
         ConfigDocument before =
                 view.config() == null ? ConfigDocument.EMPTY : view.config().value();
         String untimely = UpgradeCommands.pauseObjection(view, before, after);
@@ -140,15 +161,7 @@ public final class ConfigEndpoint {
                     ErrorCode.INVALID_CONFIG,
                     "Invalid configuration; nothing was changed. " + String.join("; ", mistakes));
         }
-        if (!request.isAsked(DRY_RUN)) {
-            return null;
-        }
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("config", after.root());
-        result.put(
-                "notes",
-                added(ClusterSettings.of(before).problems(), ClusterSettings.of(after).problems()));
-        return Response.json(200, result);
+        return null;
     }
 
     /// Without the fallbacks, which another `profile` would change.

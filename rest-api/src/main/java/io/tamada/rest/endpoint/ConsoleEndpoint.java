@@ -28,12 +28,13 @@ public final class ConsoleEndpoint {
                     "api.js",
                     "charts.js",
                     "commands.js",
-                    "config-check.js",
+                    "config-editor.js",
                     "console.js",
                     "dialogs.js",
                     "format.js",
                     "history.js",
                     "page.js",
+                    "results.js",
                     "topology.js");
 
     private static final Map<String, String> TYPES =

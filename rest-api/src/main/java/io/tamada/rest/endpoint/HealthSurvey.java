@@ -10,7 +10,6 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Peer;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.MemberRelay;
@@ -20,8 +19,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -41,13 +38,15 @@ final class HealthSurvey {
     /// Longer than the usual scrape intervals.
     private static final long USABLE_NANOS = Duration.ofMinutes(2).toNanos();
 
-    private record Result(
+    record Result(
+            HealthFacts facts,
             ClusterHealth health,
             @Nullable Long failoverSeconds,
             List<Claim> evidence,
             long atNanos) {}
 
     private final HaNode node;
+    private final AllMembers all;
     private final Executor threads = PlatformThreads.pool("rest-survey");
     private final Function<HaStatus, MemberReport> own;
     private @Nullable CompletableFuture<Result> newest;
@@ -56,17 +55,22 @@ final class HealthSurvey {
     /// @param own gives the report of this member
     HealthSurvey(HaNode node, Function<HaStatus, MemberReport> own) {
         this.node = node;
+        this.all = new AllMembers(node);
         this.own = own;
     }
 
     /// Returns the verdict with its evidence. Waits for at most three rounds of requests.
     Map<String, @Nullable Object> document() throws InterruptedException {
+        Result result = current();
+        Map<String, @Nullable Object> document = result.health().document();
+        document.put("failover_seconds", result.failoverSeconds());
+        document.put("evidence", result.evidence().stream().map(Claim::document).toList());
+        return document;
+    }
+
+    Result current() throws InterruptedException {
         try {
-            Result result = survey().get();
-            Map<String, @Nullable Object> document = result.health().document();
-            document.put("failover_seconds", result.failoverSeconds());
-            document.put("evidence", result.evidence().stream().map(Claim::document).toList());
-            return document;
+            return survey().get();
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
@@ -98,6 +102,7 @@ final class HealthSurvey {
         ClusterHealth health = ClusterHealth.of(facts, voters);
         Result result =
                 new Result(
+                        facts,
                         health,
                         FailoverTime.of(facts, health.failover())
                                 .map(Duration::toSeconds)
@@ -137,36 +142,20 @@ final class HealthSurvey {
     }
 
     private List<MemberReport> ask(List<MemberStatus> members, String path) {
-
-        List<Future<MemberReport>> replies;
-        try (ExecutorService calls = PlatformThreads.pool("rest-survey")) {
-            replies =
-                    members.stream().map(member -> calls.submit(() -> ask(member, path))).toList();
-        }
-        return replies.stream()
-                .map(reply ->
-                        reply.state() == Future.State.SUCCESS
-                                ? reply.resultNow()
-                                : MemberReport.unreachable("the request was cancelled"))
-                .toList();
+        return all.ask(
+                members,
+                member -> ask(member, path),
+                () -> MemberReport.unreachable("the request was cancelled"));
     }
 
     private MemberReport ask(MemberStatus member, String path) throws InterruptedException {
-        if (member.name().equals(node.status().member().name())) {
+        if (all.isSelf(member)) {
             return own.apply(
                     path.equals(HealthFacts.FRESH)
                             ? node.freshStatus(PEER_TIMEOUT)
                             : node.status());
         }
-        String url = member.apiUrl();
-        if (url == null) {
-            return MemberReport.unreachable("it has not published an address");
-        }
-        if (!(node.peers() instanceof MemberRelay relay)) {
-            return MemberReport.unreachable("this member cannot query others");
-        }
-        Deadline by = Deadline.after(node.time(), PEER_TIMEOUT);
-        return switch (relay.forward(new Peer(member.name(), url), "GET", "/" + path, null, by)) {
+        return switch (all.send(member, "GET", "/" + path, null, PEER_TIMEOUT)) {
             case MemberRelay.Reply.Answered(_, _, String text) -> MemberReport.parse(text);
             case MemberRelay.Reply.Silent(String problem) -> MemberReport.unreachable(problem);
         };

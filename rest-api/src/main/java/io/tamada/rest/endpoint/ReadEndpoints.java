@@ -2,6 +2,7 @@ package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.JournalEntry;
@@ -52,12 +53,15 @@ public final class ReadEndpoints {
     private static final int WAITING_MAX = 200;
 
     private static final int JOURNAL_DEFAULT = 100;
-    private static final int JOURNAL_MAX = 1000;
+    static final int JOURNAL_MAX = 1000;
 
     private static final double NANOS_PER_SECOND = 1e9;
     private static final long METRICS_NANOS = 100_000_000;
 
-    private static final Response NO_VIEW =
+    /// Describes the responses of a member that cannot ask the others.
+    static final String UNINFORMED = "This member has not read the DCS yet, or is shutting down.";
+
+    static final Response NO_VIEW =
             Response.text(503, "The DCS has been unreachable since this member started");
 
     private final HaNode node;
@@ -210,6 +214,21 @@ public final class ReadEndpoints {
             }
             return endpoint.answer(request);
         };
+    }
+
+    /// An agent that terminates cannot reach the other members. That must not be reported as their
+    /// failure.
+    Endpoint surveying(Endpoint endpoint) {
+        return request -> {
+            Response response = endpoint.answer(request);
+            return node.isTerminating()
+                    ? Response.error(503, ErrorCode.NOT_READY, "This member is shutting down")
+                    : response;
+        };
+    }
+
+    HealthSurvey survey() {
+        return survey;
     }
 
     Response cluster(Request request) {

@@ -74,7 +74,21 @@ public final class Routes implements AutoCloseable {
         configCheck = new Turns(1, review::check);
         healthChecks();
         status(new EventsEndpoint(node));
-        configuration(new ConfigEndpoint(node, store, bytesMax));
+        read(
+                "/leader-changes",
+                LeaderChangesEndpoint.operation(),
+                new Turns(1, reads.surveying(new LeaderChangesEndpoint(node)::get)));
+        read(
+                "/plan",
+                PlanEndpoint.operation(),
+                reads.current(reads.surveying(new PlanEndpoint(node, reads.survey())::get)));
+        ConfigEndpoint config = new ConfigEndpoint(node, store, bytesMax);
+        configuration(config);
+        change(
+                "POST",
+                "/config-edit",
+                ConfigEditEndpoint.operation(),
+                new ConfigEditEndpoint(node, store, config, configCheck, bytesMax)::post);
         change("POST", "/config-check", ConfigReviewEndpoint.checkOperation(), configCheck);
         add(
                 "GET",
@@ -168,8 +182,9 @@ public final class Routes implements AutoCloseable {
                                 "Asks all members and returns the cluster's health: healthy, degraded or unavailable.")
                         .answers(
                                 200,
-                                "The `state`, its `reasons`, the `missing` members, what a `failover` would do, and its duration in `failover_seconds`."),
-                reads.current(reads.withAge(reads::verdict)));
+                                "The `state`, its `reasons`, the `missing` members, what a `failover` would do, and its duration in `failover_seconds`.")
+                        .answers(503, "This member is shutting down."),
+                reads.current(reads.withAge(reads.surveying(reads::verdict))));
         read(
                 "/history",
                 Operation.of(
@@ -192,13 +207,15 @@ public final class Routes implements AutoCloseable {
                                 "until",
                                 "Returns only entries up to and including this sequence number or timestamp.")
                         .query("limit", "Maximum number of entries, up to 1000. Default: 100.")
-                        .answers(200, "A list, oldest first.")
+                        .answers(
+                                200,
+                                "A list, oldest first. The entry `win_race` also has `facts`: the `former_leader` if it is known, and the `cause` if it was a `switchover`, a `manual_failover` or a `shutdown`.")
                         .answers(400, "A parameter is invalid or out of range."),
                 journal);
         read(
                 "/live",
                 Operation.of(
-                                "Returns the remaining lease time, the running task, the last decision, and whether the configuration is applied.")
+                                "Returns the remaining lease time, the running task, the last decision, whether the configuration is applied, and the order of the pending restarts.")
                         .answers(200, "The current state."),
                 reads::live);
         read(

@@ -1,5 +1,6 @@
 package io.tamada.rest.format;
 
+import io.tamada.dcs.health.internal.RestartOrder;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.Alarm;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the `/live` document for live displays: the remaining lease time, the running task and
@@ -47,6 +49,7 @@ public final class LiveJson {
         doc.put("alarm", status.alarm());
         doc.put("alarms", status.alarms().stream().map(Alarm::document).toList());
         doc.put("configuration_problems", List.copyOf(status.settings().problems()));
+        doc.put("restart_order", restartOrder(status.view()));
         doc.put("version", ProductVersion.OWN);
         doc.put("pid", pid);
         return doc;
@@ -73,6 +76,19 @@ public final class LiveJson {
                 : Map.of(
                         "remaining_ms", Math.max(0, millis(expiry - now)),
                         "ttl_ms", status.settings().timings().ttl().toMillis());
+    }
+
+    /// Returns null if no member needs a restart.
+    private static @Nullable Map<String, Object> restartOrder(@Nullable ClusterView view) {
+        List<RestartOrder> order = view == null ? List.of() : RestartOrder.pending(view);
+        return order.isEmpty()
+                ? null
+                : new TreeMap<>(
+                        Map.of(
+                                "members",
+                                order.stream().map(entry -> entry.member().name().value()).toList(),
+                                "message",
+                                RestartOrder.advice(order)));
     }
 
     private static @Nullable String leader(@Nullable ClusterView view) {

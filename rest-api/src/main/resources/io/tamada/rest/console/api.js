@@ -2,7 +2,27 @@
 
 import { signIn } from "./dialogs.js";
 
-export class Refused extends Error {}
+// What the member's texts, which are Patroni's, do not say. By error code.
+const ADVICE = {
+  conflict: "The cluster has changed meanwhile",
+  no_candidate: "The chosen member cannot become the leader now",
+  nothing_to_do: "There was nothing to do",
+  already_scheduled: "Cancel the scheduled restart first",
+  access_denied: "This member does not admit this browser",
+  busy: "The member is busy; try again later",
+};
+
+// The member has responded with an error.
+export class Refused extends Error {
+  constructor(status, code, text) {
+    const detail = text || `status ${status}`;
+    super(status === 401 ? "You need to sign in for this." : code in ADVICE ? `${ADVICE[code]} (${detail}).` : detail);
+    Object.assign(this, { status, code });
+  }
+}
+
+// Parses JSON so that each number keeps its spelling. Otherwise `1.0` or a very large number would change.
+export const exactJson = text => JSON.parse(text, (_, value, context) => typeof value === "number" && JSON.rawJSON ? JSON.rawJSON(context.source) : value);
 
 let credentials = null, user = null, asking = null, declined = false;
 
@@ -41,7 +61,7 @@ async function send(path, method, body, signal) {
 }
 
 // Prompts for credentials, once for all waiting requests. Returns false if the user cancels.
-export async function identified(rejected = false) {
+export async function identified(rejected = null) {
   asking ??= signIn(rejected).finally(() => { asking = null; });
   const given = await asking;
   declined = !given;
@@ -52,23 +72,28 @@ export async function identified(rejected = false) {
   return true;
 }
 
+// Whether a proxy reports that it cannot reach the member.
+const isFromProxy = ({ status, headers }) => status >= 502 && !headers.has("Tamada-Recipient") && !headers.has("Tamada-Error");
+
 export async function ask(path, method = "GET", body = null) {
-  const used = credentials;
+  const used = credentials, usedBy = user;
   const timeout = method === "GET" ? READ_TIMEOUT : CHANGE_TIMEOUT;
   let response, text;
   try {
     response = await send(path, method, body, AbortSignal.timeout(timeout));
     text = await response.text();
+    if (isFromProxy(response)) throw new Error(response.statusText);
   } catch (problem) {
     const what = problem.name === "TimeoutError" ? `did not respond within ${timeout / 1000} s` : "is unreachable";
     throw new Error(`This member ${what}.${method === "GET" ? "" : " It may still have executed the request."}`);
   }
   if (response.status === 401) {
     if (credentials === used) signOut();
-    if (credentials || (!(declined && method === "GET") && await identified(used !== null))) return ask(path, method, body);
+    if (credentials || (!(declined && method === "GET") && await identified(usedBy))) return ask(path, method, body);
   }
-  if (!response.ok) throw new Refused(text || `${response.status} ${response.statusText}`);
-  const answer = (response.headers.get("Content-Type") || "").startsWith("application/json") ? JSON.parse(text) : text;
+  if (!response.ok) throw new Refused(response.status, response.headers.get("Tamada-Error"), text);
+  const parse = path.startsWith("/config") ? exactJson : JSON.parse;
+  const answer = (response.headers.get("Content-Type") || "").startsWith("application/json") ? parse(text) : text;
   if (path === "/live") scope ||= answer.scope ?? "";
   return answer;
 }
@@ -90,7 +115,7 @@ export async function command(path, method, body) {
       throw new Error(`The command was accepted, but its result is unknown. ${problem.message}`);
     });
     if (operation.status === null) { await pause(200); continue; }
-    if (operation.status >= 400) throw new Refused(operation.answer || String(operation.status));
+    if (operation.status >= 400) throw new Refused(operation.status, operation.error, operation.answer);
     return operation.answer;
   }
 }
@@ -104,7 +129,7 @@ export async function follow(listener) {
     try {
       expect(READ_TIMEOUT);
       const response = await send("/events", "GET", null, stream.signal);
-      if (!response.ok) throw new Refused(response.statusText);
+      if (!response.ok) throw new Error(response.statusText);
       listener();
       const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
       for (let rest = "";;) {

@@ -7,6 +7,9 @@ const SVG = "http://www.w3.org/2000/svg";
 const HEIGHT = 168, LEFT = 64, RIGHT = 8, BOTTOM = 22, TOP = 12;
 const COLOURS = 7;
 
+// The width of a letter of a label, generously.
+const LETTER = 8;
+
 export const colourOf = index => `c${index % COLOURS}`;
 
 // Lag of each member behind the primary, per sample; the leader itself is left out.
@@ -45,11 +48,17 @@ export function draw(box, title, samples, series, suffix) {
       svg.append(text(LEFT + (width - LEFT - RIGHT) * i / marks, HEIGHT - 5, clock(at, span < 600_000), i === 0 ? "start" : i === marks ? "end" : "middle"));
     }
   }
-  samples.forEach((s, i) => {
-    if (i === 0 || !s.leader || s.leader === samples[i - 1].leader) return;
-    svg.append(element("line", { class: "change", x1: x(i), x2: x(i), y1: TOP, y2: HEIGHT - BOTTOM }),
-      text(x(i) + (x(i) > width - 60 ? -4 : 4), TOP + 8, s.leader, x(i) > width - 60 ? "end" : "start"));
-  });
+  // The newest names come first. One that would overlap another is left out, and is read with its sample.
+  let free = Infinity;
+  for (let i = samples.length - 1; i > 0; i--) {
+    const { leader } = samples[i];
+    if (!leader || leader === samples[i - 1].leader) continue;
+    svg.append(element("line", { class: "change", x1: x(i), x2: x(i), y1: TOP, y2: HEIGHT - BOTTOM }));
+    const length = leader.length * LETTER, start = x(i) + 4 + length > width ? x(i) - 4 - length : x(i) + 4;
+    if (start + length > free) continue;
+    svg.append(text(start, TOP + 8, leader, "start"));
+    free = start;
+  }
   for (const line of series) svg.append(element("path", { class: line.colour, d: path(line.values, x, y) }));
   const cursor = element("line", { class: "cursor", y1: TOP, y2: HEIGHT - BOTTOM, visibility: "hidden" });
   svg.append(cursor);
@@ -61,7 +70,7 @@ export function draw(box, title, samples, series, suffix) {
     const index = i ?? samples.length - 1;
     cursor.setAttribute("visibility", i === null ? "hidden" : "visible");
     if (i !== null) for (const end of ["x1", "x2"]) cursor.setAttribute(end, x(i));
-    output.replaceChildren(...(samples.length ? [make("span", { class: "quiet" }, i === null ? "now" : clock(samples[index].at)),
+    output.replaceChildren(...(samples.length ? [make("span", { class: "quiet" }, i === null ? "now" : `${clock(samples[index].at)}, leader ${samples[index].leader ?? "none"}`),
       ...readings(index).map(([s, reading]) => make("span", { class: `key ${s.colour}` }, reading))] : ["no data yet"]));
   };
   box.replaceChildren(svg);
@@ -70,7 +79,11 @@ export function draw(box, title, samples, series, suffix) {
   box.setAttribute("aria-label", `${title}: ${samples.length ? `now ${readings(samples.length - 1).map(([, r]) => r).join(", ") || "unknown"}; scale up to ${bytes(most)}${suffix}` : "no data yet"}`);
 
   let chosen = null;
-  const choose = i => read(chosen = i);
+  // The time of the chosen sample outlives this drawing.
+  const choose = i => {
+    box.dataset.chosen = samples[i]?.at ?? "";
+    read(chosen = i);
+  };
   box.onpointermove = event => {
     if (!samples.length) return;
     const at = event.clientX - box.getBoundingClientRect().left;
@@ -83,7 +96,8 @@ export function draw(box, title, samples, series, suffix) {
     event.preventDefault();
     choose(Math.min(samples.length - 1, Math.max(0, (chosen ?? samples.length) + step)));
   };
-  choose(null);
+  const kept = samples.findIndex(s => s.at === box.dataset.chosen);
+  choose(kept < 0 ? null : kept);
 }
 
 // The next round number of bytes.

@@ -1,156 +1,123 @@
-// The console's commands. Each asks for the same confirmation as tamadactl.
+// The console's commands. Each dialog shows the member's plan: what the action costs, and what it replaces.
 
-import { ask, command, Refused } from "./api.js";
-import { findings } from "./config-check.js";
-import { dialog, field, input, paragraph } from "./dialogs.js";
-import { bytes } from "./format.js";
+import { ask, command } from "./api.js";
+import { editConfig } from "./config-editor.js";
+import { Dialog, field, input } from "./dialogs.js";
+import { bytes, SEVERITY_COLORS, when } from "./format.js";
 import { make } from "./page.js";
-import { isLeader } from "./topology.js";
 
-const of = (member, action) => `/members/${encodeURIComponent(member.name)}/${action}`;
+const of = (name, action) => `/members/${encodeURIComponent(name)}/${action}`;
 const timestamp = control => control.value ? new Date(control.value).toISOString() : undefined;
 
-// state: the current cluster state. done: receives the result of a command.
+const effect = ({ severity, message, scheduled_at: at }) =>
+  make("p", { class: SEVERITY_COLORS[severity] }, message, at && make("small", {}, `Scheduled for ${when(at)}`));
+
+const costsMore = (plan, confirmed) =>
+  plan.effects.some(one => one.severity !== "info" && !confirmed.effects.some(other => JSON.stringify(other) === JSON.stringify(one)));
+
+// state: the current cluster state. done: is called when a command has ended.
 export function commands(state, done) {
-  // Shows the dialog, and reports the result of `go`.
-  async function confirmed(title, body, goText, go, danger) {
-    let answer = "";
-    if (await dialog(title, body, goText, async () => { answer = await go(); }, danger)) done(answer);
+  // form: takes the plan, and returns the dialog's `fields`, its `goText` and the function that will `send` the command. It may
+  // add a `title`, a `check` of the fields, `danger`, and the condition under which the result `holds`.
+  function planned(title, query, form) {
+    const dialog = new Dialog(title, done);
+    const readPlan = () => ask(`/plan?${new URLSearchParams(query)}`);
+
+    function present(plan, asked = form(plan)) {
+      const heading = asked.title ?? title;
+      const go = async () => {
+        asked.check?.();
+        // A dialog can stay open for long.
+        const now = await readPlan();
+        if (!dialog.isOpen) return;
+        if (now.leader !== plan.leader || costsMore(now, plan)) {
+          present(now, now.leader === plan.leader ? asked : form(now));
+          throw new Error("The cluster has changed meanwhile, so nothing was done yet. Read the dialog again.");
+        }
+        await dialog.run(heading, asked.send, asked.holds);
+      };
+      dialog.show({
+        title: heading, body: [...plan.effects.map(effect), ...(plan.possible ? asked.fields ?? [] : [])],
+        goText: asked.goText, go: plan.possible ? go : null,
+        danger: asked.danger || plan.effects.some(one => one.severity === "critical"),
+      });
+    }
+
+    dialog.wait(async () => present(await readPlan()));
   }
 
-  function choices(chosen) {
-    const others = (state.cluster?.members ?? []).filter(m => !isLeader(m));
-    const behind = m => typeof m.lag === "number" ? `${bytes(m.lag)} behind` : "lag unknown";
-    const options = others.map(m => {
-      const objections = state.verdict.failover.objections[m.name] ?? [];
-      const option = new Option(`${m.name} – ${m.state}, ${behind(m)}${objections.length ? `; ${objections[0].message}` : ""}`, m.name);
-      // An operator may overrule the other objections, or schedule the switchover for later.
-      option.disabled = objections.some(objection => objection.code === "nofailover");
-      option.selected = m.name === chosen;
+  function choices(plan, chosen) {
+    const options = plan.candidates.map(({ name, allowed }) => {
+      const member = state.cluster?.members.find(m => m.name === name);
+      const behind = typeof member?.lag === "number" ? `${bytes(member.lag)} behind` : "lag unknown";
+      const objection = state.verdict?.failover.objections[name]?.[0];
+      const option = new Option(`${name} – ${member?.state ?? "unknown"}, ${behind}${objection ? `; ${objection.message}` : ""}`, name, false, name === chosen);
+      option.disabled = !allowed;
       return option;
     });
-    const select = make("select", {}, ...options);
-    // When the cluster is paused or has no leader, the user must choose the candidate.
-    if (!state.live.paused && state.live.leader) select.prepend(new Option("Best available candidate", "", !chosen, !chosen));
-    return select;
+    const any = !options.some(option => option.selected);
+    return make("select", {}, !plan.needs_candidate && new Option("Best available candidate", "", any, any), ...options);
   }
+
+  const schedule = (plan, at) => plan.can_schedule ? [field("Scheduled time", at, "Leave empty to start now")] : [];
+
+  const failover = member => planned("Failover", { action: "failover" }, plan => {
+    const candidate = choices(plan, member?.name);
+    return { fields: [field("New leader", candidate)], goText: "Fail over", send: () => command("/failover", "POST", { candidate: candidate.value }) };
+  });
+
+  const switchover = member => planned("Switchover", { action: "switchover" }, plan => {
+    const candidate = choices(plan, member?.name), at = input("datetime-local");
+    return {
+      title: plan.leader && `Switchover from ${plan.leader}`, goText: "Switch over",
+      fields: [field("New leader", candidate), ...schedule(plan, at)],
+      send: () => command("/switchover", "POST", { leader: plan.leader, candidate: candidate.value || undefined, scheduled_at: timestamp(at) }),
+    };
+  });
+
+  const setPause = (paused, title, answer) => planned(title, { action: title.toLowerCase() }, () => ({
+    goText: title, holds: later => later.live.paused === paused,
+    async send() {
+      await ask("/config", "PATCH", { pause: paused || null });
+      return answer;
+    },
+  }));
 
   return {
-    async switchover(member) {
-      const leader = state.live?.leader;
-      const candidate = choices(member && !isLeader(member) ? member.name : null);
-      if (!leader) {
-        return confirmed("Failover", [
-          paragraph("The cluster has no leader. The selected member is promoted even if it is missing committed transactions, which can cause data loss."),
-          field("New leader", candidate)], "Fail over", () => command("/failover", "POST", { candidate: candidate.value }), true);
-      }
-      const at = input("datetime-local");
-      return confirmed(`Switchover from ${leader}`, [
-        paragraph("Writes are briefly unavailable during the switchover."),
-        field("New leader", candidate),
-        ...(state.live.paused ? [] : [field("Scheduled time", at, "Leave empty to start now")])],
-      "Switch over", () => command("/switchover", "POST", { leader, candidate: candidate.value || undefined, scheduled_at: timestamp(at) }));
-    },
+    switchover: member => state.live.leader ? switchover(member) : failover(member),
 
-    cancelSwitchover: () => confirmed("Cancel the switchover", [paragraph("The scheduled switchover is removed. The leader does not change.")],
-      "Cancel the switchover", () => ask("/switchover", "DELETE")),
+    cancelSwitchover: () => planned("Cancel the switchover", { action: "cancel_switchover" }, () =>
+      ({ goText: "Cancel the switchover", send: () => ask("/switchover", "DELETE") })),
 
-    pause() {
-      const paused = state.live?.paused;
-      return confirmed(paused ? "Resume" : "Pause", [paragraph(paused ? "Resuming enables automatic failover again."
-        : "Automatic failover is disabled until you resume. A failed primary is not restarted or replaced.")], paused ? "Resume" : "Pause",
-      async () => { await ask("/config", "PATCH", { pause: paused ? null : true }); return paused ? "Resumed." : "Paused."; });
-    },
+    pause: () => state.live.paused ? setPause(false, "Resume", "Resumed.") : setPause(true, "Pause", "Paused."),
 
-    restart(member) {
+    restart: ({ name }) => planned(`Restart ${name}`, { action: "restart", member: name }, plan => {
       const pending = input("checkbox"), at = input("datetime-local");
       const timeout = input("number", { min: 1, placeholder: "as configured" });
-      return confirmed(`Restart ${member.name}`, [
-        paragraph(isLeader(member) ? "This member is the leader. Writes are unavailable during the restart." : "Clients connected to this member are disconnected."),
-        field("Only if a restart is pending", pending),
-        field("Scheduled time", at, "Leave empty to start now"),
-        field("Start timeout in seconds", timeout)],
-      "Restart", async () => `${member.name}: ${await command(of(member, "restart"), "POST", {
-        restart_pending: pending.checked || undefined, schedule: timestamp(at), timeout: timeout.value ? Number(timeout.value) : undefined })}`);
-    },
+      return {
+        fields: [field("Only if a restart is pending", pending), ...schedule(plan, at), field("Start timeout in seconds", timeout)],
+        goText: "Restart",
+        send: () => command(of(name, "restart"), "POST", {
+          restart_pending: pending.checked || undefined, schedule: timestamp(at), timeout: timeout.value ? Number(timeout.value) : undefined }),
+      };
+    }),
 
-    cancelRestart: member => confirmed(`Cancel the restart of ${member.name}`, [paragraph("The scheduled restart is removed. PostgreSQL keeps running.")],
-      "Cancel the restart", async () => `${member.name}: ${await ask(of(member, "restart"), "DELETE")}`),
+    cancelRestart: ({ name }) => planned(`Cancel the restart of ${name}`, { action: "cancel_restart", member: name }, () =>
+      ({ goText: "Cancel the restart", send: () => ask(of(name, "restart"), "DELETE") })),
 
-    reinitialize(member) {
-      const name = input("text", { autocomplete: "off", spellcheck: "false" }), fromLeader = input("checkbox");
-      return confirmed(`Reinitialize ${member.name}`, [
-        paragraph("The data directory of this replica is removed and cloned again from another member."),
-        field("Clone from the leader", fromLeader),
-        field(`Type ${member.name} to confirm`, name)],
-      "Reinitialize", async () => {
-        if (name.value !== member.name) throw new Refused(`The name does not match: ${member.name}`);
-        return `${member.name}: ${await command(of(member, "reinitialize"), "POST", { from_leader: fromLeader.checked })}`;
-      }, true);
-    },
+    reinitialize: ({ name }) => planned(`Reinitialize ${name}`, { action: "reinitialize", member: name }, () => {
+      const typed = input("text", { autocomplete: "off", spellcheck: "false" }), fromLeader = input("checkbox");
+      return {
+        fields: [field("Clone from the leader", fromLeader), field(`Type ${name} to confirm`, typed)],
+        goText: "Reinitialize", danger: true,
+        check() { if (typed.value !== name) throw new Error(`The name does not match: ${name}`); },
+        send: () => command(of(name, "reinitialize"), "POST", { from_leader: fromLeader.checked }),
+      };
+    }),
 
-    remove: member => confirmed(`Remove ${member}`, [paragraph("Its replication slots are dropped. If it returns, it may need a new clone.")], "Remove", () => {
-      if (!state.live.leader) throw new Refused("Only the leader can remove a member, and there is none.");
-      return command(of({ name: state.live.leader }, "remove-member"), "POST", { member });
-    }, true),
+    remove: member => planned(`Remove ${member}`, { action: "remove_member", member }, plan =>
+      ({ goText: "Remove", danger: true, send: () => command(of(plan.leader, "remove-member"), "POST", { member }) })),
 
-    async config() {
-      let before;
-      try {
-        before = await ask("/config");
-      } catch (problem) {
-        return done(`Could not read the configuration: ${problem.message}`);
-      }
-      const text = make("textarea", { spellcheck: "false" });
-      text.value = JSON.stringify(before, null, 2);
-      let patch = {}, found = [];
-      const edited = await dialog("Dynamic configuration", [field("JSON", text)], "Show the change", async () => {
-        patch = mergePatch(before, parsed(text.value));
-        if (Object.keys(patch).length === 0) throw new Refused("Nothing was changed.");
-        const checked = await ask("/config?dry_run=true", "PATCH", patch);
-        found = await findings(state.cluster?.members ?? [], checked.config, checked.notes);
-      });
-      if (!edited) return null;
-      return confirmed("Apply this change?", [changes(before, patch), ...found],
-      "Apply", async () => { await ask("/config", "PATCH", patch); return "The configuration was changed."; });
-    },
+    config: () => editConfig(done),
   };
-}
-
-function parsed(text) {
-  let result;
-  try { result = JSON.parse(text); } catch (problem) { throw new Refused(`Invalid JSON: ${problem.message}`); }
-  if (!isObject(result)) throw new Refused("The configuration must be a JSON object: { … }");
-  return result;
-}
-
-const isObject = value => value !== null && typeof value === "object" && !Array.isArray(value);
-
-// Returns the merge patch that turns one document into the other.
-function mergePatch(before, after) {
-  const patch = {};
-  for (const key of new Set([...Object.keys(before), ...Object.keys(after)])) {
-    if (!(key in after)) patch[key] = null;
-    else if (isObject(before[key]) && isObject(after[key])) {
-      const inner = mergePatch(before[key], after[key]);
-      if (Object.keys(inner).length) patch[key] = inner;
-    } else if (JSON.stringify(before[key]) !== JSON.stringify(after[key])) patch[key] = after[key];
-  }
-  return patch;
-}
-
-// Returns a table of the changed settings with their current and new values.
-function changes(before, patch, path = []) {
-  const rows = [];
-  const visit = (old, change, names) => {
-    for (const [key, value] of Object.entries(change)) {
-      if (isObject(value) && isObject(old?.[key])) visit(old[key], value, [...names, key]);
-      else rows.push([[...names, key].join("."), old?.[key], value]);
-    }
-  };
-  visit(before, patch, path);
-  const cell = value => value === undefined || value === null ? make("td", { class: "quiet" }, "not set") : make("td", {}, JSON.stringify(value));
-  return make("table", { class: "changes" },
-    make("thead", {}, make("tr", {}, ...["Setting", "Current value", "New value"].map(name => make("th", { scope: "col" }, name)))),
-    make("tbody", {}, ...rows.map(([name, old, value]) => make("tr", {}, make("th", { scope: "row" }, name), cell(old), cell(value)))));
 }

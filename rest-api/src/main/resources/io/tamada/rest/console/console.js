@@ -1,12 +1,13 @@
 // Entry point of the console: shows this member's live view of the cluster.
 
-import { ask, askMember, follow, identified, isAnonymous, orNull, pause, signedInAs, signOut } from "./api.js";
+import { ask, askMember, follow, identified, isAnonymous, orNull, pause, Refused, signedInAs, signOut } from "./api.js";
 import { draw, lagSeries, walSeries } from "./charts.js";
 import { commands } from "./commands.js";
-import { showHistory, showJournal } from "./history.js";
+import { refreshHistory, showJournal } from "./history.js";
 import { seconds } from "./format.js";
 import { $, say, show } from "./page.js";
-import { notices, showLease, showMembers } from "./topology.js";
+import { removeOutdated } from "./results.js";
+import { notices, ownAlarms, showLease, showMembers } from "./topology.js";
 
 const EVERY = 5000, LEASE_EVERY = 1000, CHARTS_EVERY = 10_000;
 
@@ -22,30 +23,24 @@ const OTHERS_WITHIN = 300;
 // verdict: this member's /verdict document. shownAt: when the displayed data was requested.
 const state = { live: null, cluster: null, verdict: null, lives: {}, leaderAt: 0, shownAt: null };
 
-const actions = commands(state, answer => { showMessage(answer); soon(); });
-
-function showMessage(text) {
-  say("message-text", text);
-  $("message").hidden = !text;
-}
+const actions = commands(state, soon);
 
 // ---- refreshing
 
 async function refresh() {
   const askedAt = Date.now();
-  const [live, cluster, history, verdict] = await Promise.all(["/live", "/cluster", "/history", "/verdict"].map(path => orNull(ask(path))));
+  const answers = await Promise.allSettled(["/live", "/verdict", "/cluster"].map(path => ask(path)));
+  const [live, verdict, cluster] = answers.map(answer => answer.value);
   showReader();
-  if (live === null || verdict === null) return lost();
-  const names = (cluster?.members ?? []).map(m => m.name).filter(name => name !== live.name);
-  state.live = live;
-  state.cluster = cluster;
-  state.verdict = verdict;
-  state.shownAt = askedAt;
+  const failed = answers.find(answer => answer.status === "rejected");
+  if (failed) return lost(failed.reason, live);
+  const names = cluster.members.map(m => m.name).filter(name => name !== live.name);
+  Object.assign(state, { live, cluster, verdict, shownAt: askedAt });
   state.lives = Object.fromEntries(names.map(name => [name, state.lives[name]]));
   know(live.name, live);
   await Promise.race([Promise.all(names.map(refreshMember)), pause(OTHERS_WITHIN)]);
   showAll();
-  showHistory(history ?? []);
+  refreshHistory(JSON.stringify([verdict.leader, verdict.healthy_members, cluster.members.map(m => [m.name, m.state, m.timeline])]));
   refreshJournal();
 }
 
@@ -63,8 +58,15 @@ async function refreshMember(name) {
   asked.delete(name);
 }
 
-function lost() {
-  health("bad", isAnonymous() ? "Sign in to see the cluster" : "This member is not responding, so the state of the cluster is unknown; retrying…");
+// live: this member's own state, if only that of the cluster is missing.
+function lost(problem, live) {
+  if (!(problem instanceof Refused)) stale("This member is not responding, so the state of the cluster is unknown; retrying…");
+  else stale(problem.status === 401 ? "Sign in to see the cluster" : `The state of the cluster is unknown. ${problem.message}; retrying…`);
+  if (live) show("notices", ownAlarms(live));
+}
+
+function stale(why) {
+  health("bad", why);
   document.body.classList.add("stale");
   say("failover", "");
 }
@@ -75,15 +77,11 @@ function showAge() {
   const age = Date.now() - state.shownAt, store = state.live.store;
   const ofStore = store.reachable || store.age_ms === null ? "" : `; the DCS was last read ${seconds(age + store.age_ms, 0)} ago`;
   say("age", `Updated ${seconds(age, 0)} ago${ofStore}`);
-  if (age > STALE_AFTER && !document.body.classList.contains("stale")) {
-    health("bad", "What is shown is outdated; updating…");
-    document.body.classList.add("stale");
-    say("failover", "");
-  }
+  if (age > STALE_AFTER && !document.body.classList.contains("stale")) stale("What is shown is outdated; updating…");
 }
 
 function showAll() {
-  const { live, cluster, verdict } = state, members = cluster?.members ?? [];
+  const { live, cluster, verdict } = state, members = cluster.members;
   say("scope", live.scope);
   document.title = `${live.scope} – Tamada`;
   document.body.classList.remove("stale");
@@ -92,13 +90,21 @@ function showAll() {
     [title, verdict.leader ? `${verdict.leader} is the leader` : "no leader is serving",
       `${verdict.healthy_members.length} of ${verdict.members.length + verdict.missing.length} members healthy`,
       ...(live.paused ? ["paused: no automatic failover"] : [])].join(" · "));
-  say("failover", `${verdict.failover.message}.`);
+  say("failover", outlook(verdict));
+  removeOutdated(state);
   showAge();
   show("notices", notices(cluster, live, verdict, actions));
   showMembers(cluster, state.lives, live.name, verdict, actions);
   showLease(state.lives[live.leader], state.leaderAt);
   say("pause", live.paused ? "Resume…" : "Pause…");
   showWhose(members.map(m => m.name));
+}
+
+// The verdict's own sentence takes an unknown loss for a possible one.
+function outlook({ failover, evidence }) {
+  const unknown = evidence.find(({ claim, answer }) => claim === "commits_survive_failover" && answer === "unknown");
+  return failover.possible && unknown
+    ? `A failover would promote ${failover.candidate}; whether it would keep all commits is unknown: ${unknown.observation}.` : `${failover.message}.`;
 }
 
 function health(kind, text) {
@@ -129,7 +135,7 @@ function showWhose(names) {
 async function refreshJournal() {
   const whose = $("whose").value;
   const journal = whose ? await orNull(askMember(whose, "journal?limit=60")) : null;
-  if (whose === $("whose").value) showJournal(journal ?? []);
+  if (whose === $("whose").value) showJournal(whose, journal);
 }
 
 // ---- the last hour
@@ -157,7 +163,6 @@ async function soon() {
 $("switchover").addEventListener("click", () => state.live && actions.switchover());
 $("pause").addEventListener("click", () => state.live && actions.pause());
 $("config").addEventListener("click", () => actions.config());
-$("message-close").addEventListener("click", () => showMessage(""));
 $("whose").addEventListener("change", refreshJournal);
 $("reader").addEventListener("click", async () => {
   if (signedInAs()) signOut(); else await identified();

@@ -1,42 +1,90 @@
 // Modal dialogs.
 
-import { $, make } from "./page.js";
+import { $, make, refocus } from "./page.js";
+import { reporter } from "./results.js";
 
-// Shows a dialog; resolves to true once `go` has succeeded, to false when it is cancelled.
-export function dialog(title, body, goText, go, danger = false) {
-  return new Promise(resolve => {
-    const box = $("dialog"), form = box.querySelector("form"), button = $("dialog-go");
-    $("dialog-title").textContent = title;
-    $("dialog-body").replaceChildren(...body);
-    $("dialog-error").textContent = "";
-    button.textContent = goText;
-    button.classList.toggle("danger", danger);
-    const busy = is => { button.disabled = is; form.setAttribute("aria-busy", is); };
-    busy(false);
-    const leave = result => {
-      form.onsubmit = null;
-      box.onclose = null;
-      if (box.open) box.close();
-      resolve(result);
-    };
-    // The close event is asynchronous, so it may belong to the previous dialog.
-    box.onclose = () => { if (!box.open) leave(false); };
-    $("dialog-cancel").onclick = () => leave(false);
-    form.onsubmit = async event => {
+// The dialog of one command. It has its own element, so the end of a command cannot affect the dialog of another.
+export class Dialog {
+  #box = $("dialog-template").content.firstElementChild.cloneNode(true);
+  #opener = document.activeElement;
+  #onLeave = null;
+  #done;
+
+  // done: is called when the command has ended.
+  constructor(title, done) {
+    this.#done = done;
+    this.#part("cancel").onclick = () => this.#close();
+    this.#box.onclose = () => this.#close();
+    document.body.append(this.#box);
+    this.#box.showModal();
+    this.show({ title, body: [paragraph("Asking the members…")] });
+  }
+
+  get isOpen() { return this.#box.isConnected; }
+
+  #part(name) { return this.#box.querySelector(`#dialog-${name}`); }
+
+  #close() {
+    if (!this.isOpen) return;
+    this.#box.close();
+    this.#box.remove();
+    refocus(this.#opener);
+    this.#onLeave?.();
+  }
+
+  // Replaces the content. Without `go` or `back`, that button is hidden.
+  show({ title, body, goText, go, back, danger }) {
+    this.#part("title").textContent = title;
+    this.#part("body").replaceChildren(...body);
+    this.#part("error").textContent = "";
+    Object.assign(this.#part("back"), { hidden: !back, onclick: back });
+    Object.assign(this.#part("go"), { hidden: !go, textContent: go ? goText : "" }).classList.toggle("danger", Boolean(danger));
+    this.#part("form").onsubmit = event => {
       event.preventDefault();
-      busy(true);
-      $("dialog-error").textContent = "";
-      try {
-        await go();
-        leave(true);
-      } catch (problem) {
-        $("dialog-error").textContent = problem.message;
-        busy(false);
-        button.focus();
-      }
+      if (go && !this.#part("go").disabled) this.wait(go);
     };
-    if (!box.open) box.showModal();
-  });
+    (this.#part("body").querySelector("input, select, textarea") ?? this.#part("cancel")).focus();
+  }
+
+  // Does one piece of work at a time, and shows its failure.
+  async wait(work) {
+    const focused = document.activeElement;
+    const busy = is => {
+      this.#part("go").disabled = this.#part("back").disabled = is;
+      this.#part("form").setAttribute("aria-busy", is);
+    };
+    this.#part("error").textContent = "";
+    busy(true);
+    try {
+      await work();
+    } catch (problem) {
+      this.#part("error").textContent = problem.message;
+    }
+    busy(false);
+    // A button loses the focus when it is disabled.
+    if (this.isOpen && document.activeElement === document.body) focused.focus();
+  }
+
+  // Sends a command, which cannot be cancelled. A failure is thrown if the dialog is still open, and reported otherwise.
+  async run(command, send, holds) {
+    const report = reporter(command, holds);
+    const running = is => {
+      this.#onLeave = is ? () => report("info", "The command is still running…") : null;
+      this.#part("cancel").textContent = is ? "Close" : "Cancel";
+      this.#part("running").hidden = !is;
+    };
+    running(true);
+    try {
+      const answer = await send().finally(() => running(false));
+      this.#close();
+      report("good", answer);
+    } catch (problem) {
+      if (this.isOpen) throw problem;
+      report("bad", problem.message);
+    } finally {
+      this.#done();
+    }
+  }
 }
 
 export const paragraph = text => make("p", {}, text);
@@ -51,14 +99,15 @@ export function field(label, control, hint = null) {
 }
 
 // Shows the sign-in dialog on top of any open dialog. Resolves to user and password, or to null.
+// rejected: the user whose password was not accepted; null at the first attempt.
 export function signIn(rejected) {
   return new Promise(resolve => {
-    const user = input("text", { autocomplete: "username", required: true });
+    const user = input("text", { autocomplete: "username", required: true, value: rejected });
     const password = input("password", { autocomplete: "current-password" });
     const box = make("dialog", { "aria-labelledby": "sign-in-title" },
       make("form", { method: "dialog", onsubmit: event => { event.preventDefault(); box.close("ok"); } },
         make("h2", { id: "sign-in-title" }, "Authentication required"),
-                rejected && make("p", { class: "bad", role: "alert" }, "The user name or password is wrong."),
+        rejected && make("p", { class: "bad", role: "alert" }, "The user name or password is wrong."),
         field("User", user), field("Password", password),
         make("div", { class: "buttons" },
           make("button", { type: "button", onclick: () => box.close() }, "Cancel"),
@@ -69,6 +118,6 @@ export function signIn(rejected) {
     });
     document.body.append(box);
     box.showModal();
-    user.focus();
+    (rejected ? password : user).focus();
   });
 }

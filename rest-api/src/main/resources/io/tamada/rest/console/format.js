@@ -1,5 +1,7 @@
 // Formats values for display.
 
+export const SEVERITY_COLORS = { critical: "bad", warning: "warn" };
+
 export function bytes(value) {
   const units = ["B", "kB", "MB", "GB", "TB"];
   let unit = 0;

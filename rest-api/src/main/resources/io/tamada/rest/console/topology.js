@@ -1,11 +1,9 @@
 // Member cards: roles, replication topology and lag.
 
-import { bytes, seconds, when } from "./format.js";
-import { $, make, say, show } from "./page.js";
+import { bytes, seconds, SEVERITY_COLORS, when } from "./format.js";
+import { $, keepingFocus, make, say, show } from "./page.js";
 
-export const isLeader = member => member.role === "leader" || member.role === "standby_leader";
-
-const COLORS = { critical: "bad", warning: "warn" };
+const isLeader = member => member.role === "leader" || member.role === "standby_leader";
 
 const ROLES = { leader: "Leader", standby_leader: "Standby leader", sync_standby: "Sync standby",
   quorum_standby: "Quorum standby", replica: "Replica" };
@@ -32,15 +30,18 @@ function ordered(members) {
 
 // lives: the members' /live documents by name. actions: the handlers for a member's buttons.
 export function showMembers(cluster, lives, self, verdict, actions) {
-  const all = ordered(cluster ? cluster.members : []);
+  const all = ordered(cluster.members);
   const card = ([member, depth]) => cardOf(member, depth, lives[member.name], member.name === self, verdict, actions);
-  show("leader", all.filter(([m]) => isLeader(m)).map(card));
-  show("replicas", [...all.filter(([m]) => !isLeader(m)).map(card), ...verdict.missing.map(name => missingCard(name, actions))]);
-  $("leader").hidden = !all.some(([m]) => isLeader(m));
+  // A card moves from one list to the other when the leader changes.
+  keepingFocus(() => {
+    show("leader", all.filter(([m]) => isLeader(m)).map(card));
+    show("replicas", [...all.filter(([m]) => !isLeader(m)).map(card), ...verdict.missing.map(name => missingCard(name, actions))]);
+    $("leader").hidden = !all.some(([m]) => isLeader(m));
+  });
 }
 
 function missingCard(name, actions) {
-  return make("li", { class: "member warn missing", "data-depth": 1 },
+  return make("li", { class: "member warn missing", "data-key": `missing ${name}`, "data-depth": 1 },
     make("div", { class: "card" },
       make("div", { class: "name" }, make("h3", {}, name)),
       make("p", { class: "state" }, "missing"),
@@ -50,13 +51,13 @@ function missingCard(name, actions) {
 
 function cardOf(member, depth, live, isSelf, verdict, actions) {
   const leads = isLeader(member);
-  const button = (text, action) => make("button", { type: "button", "data-key": `${text} ${member.name}`,
+  const button = (text, action) => make("button", { type: "button", "data-key": `${action.name} ${member.name}`,
     "aria-label": `${text.replace("…", "")} ${member.name}`, onclick: () => action(member) }, text);
   // The critical reasons come first.
   const reasons = verdict.reasons.filter(reason => reason.member === member.name);
-  const health = reasons.length ? COLORS[reasons[0].severity] : "good";
+  const health = reasons.length ? SEVERITY_COLORS[reasons[0].severity] : "good";
   const reachable = !reasons.some(reason => reason.code === "member_unreachable");
-  const card = make("li", { class: `member ${health}${leads ? " leads" : ""}`, "data-depth": Math.min(depth, 4) },
+  const card = make("li", { class: `member ${health}${leads ? " leads" : ""}`, "data-key": `member ${member.name}`, "data-depth": Math.min(depth, 4) },
     make("div", { class: "card" },
       make("div", { class: "name" },
         make("h3", {}, member.name),
@@ -131,34 +132,43 @@ function changesOf(member) {
   return Object.entries(member.pending_restart_reason ?? {}).map(([name, c]) => `${name} from ${c.old_value} to ${c.new_value}`).join(", ");
 }
 
+// key: stays the same while the text changes.
+function notice(key, kind, text, button = null, action = null, details = []) {
+  return make("li", { class: kind, "data-key": `notice ${key}` },
+    make("span", {}, text, ...details), button && make("button", { type: "button", onclick: action }, button));
+}
+
+// Returns the notices of a member that cannot say anything about the others.
+export const ownAlarms = live => live.alarms.map(alarm =>
+  notice(`${live.name} ${alarm.code}`, SEVERITY_COLORS[alarm.severity], `${live.name}: ${alarm.message}`, null, null, [make("small", {}, alarm.remedy)]));
+
 // Returns the notices, most urgent first. Each may have a button.
 export function notices(cluster, live, verdict, actions) {
   const result = [];
-  const add = (kind, text, button = null, action = null, details = []) => result.push(make("li", { class: kind, "data-key": text },
-    make("span", {}, text, ...details), button && make("button", { type: "button", onclick: action }, button)));
+  const add = (...parts) => result.push(notice(...parts));
   const buttons = { cluster_paused: ["Resume…", actions.pause], no_leader: live.paused && ["Choose a leader…", () => actions.switchover()] };
   const title = reason => `${reason.member ?? "Cluster"}: ${reason.message}`;
   for (const [index, group] of Map.groupBy(verdict.reasons, (reason, i) => reason.cause ?? i)) {
     const cause = verdict.reasons[index], { severity } = group[0];
     const [button, action] = group.map(reason => reason.member === null && buttons[reason.code]).find(found => found) ?? [];
-    add(COLORS[severity], title(cause), button, action, [
+    add(`${cause.member} ${cause.code}`, SEVERITY_COLORS[severity], title(cause), button, action, [
       make("small", {}, [severity, cause.since && `since ${when(cause.since)}`, cause.remedy].filter(part => part).join(" · ")),
       // Only an alarm that a member has raised has a time, and a remedy of its own.
       ...group.filter(reason => reason !== cause).map(reason =>
         make("small", { class: "consequence" }, title(reason), reason.since && reason.remedy ? `; ${reason.remedy}` : ""))]);
   }
-  const planned = cluster?.scheduled_switchover;
-  if (planned) add("info", `Switchover ${planned.to ? `to ${planned.to} ` : ""}on ${when(planned.at)}`, "Cancel it…", actions.cancelSwitchover);
-  for (const member of cluster?.members ?? []) {
+  const planned = cluster.scheduled_switchover;
+  if (planned) add("switchover", "info", `Switchover ${planned.to ? `to ${planned.to} ` : ""}on ${when(planned.at)}`, "Cancel it…", actions.cancelSwitchover);
+  for (const member of cluster.members) {
     if (!member.scheduled_restart?.schedule) continue;
-    add("info", `Restart of ${member.name} on ${when(member.scheduled_restart.schedule)}`, "Cancel it…", () => actions.cancelRestart(member));
+    add(`restart ${member.name}`, "info", `Restart of ${member.name} on ${when(member.scheduled_restart.schedule)}`, "Cancel it…", () => actions.cancelRestart(member));
   }
-  const waiting = Map.groupBy((cluster?.members ?? []).filter(m => m.pending_restart), changesOf);
-  for (const [changes, members] of waiting) {
-    const one = members.length === 1;
-    add("warn", `${members.map(m => m.name).join(", ")} ${one ? "needs" : "need"} a restart${changes && ` to change ${changes}`}.`,
-      one ? "Restart…" : null, () => actions.restart(members[0]));
+  const order = live.restart_order;
+  for (const [changes, members] of Map.groupBy(cluster.members.filter(m => m.pending_restart), changesOf)) {
+    const next = members.find(m => m.name === order?.members[0]);
+    add(`pending ${changes}`, "warn", `${members.map(m => m.name).join(", ")} ${members.length === 1 ? "needs" : "need"} a restart${changes && ` to change ${changes}`}.`,
+      next && `Restart ${next.name}…`, () => actions.restart(next), order?.members.length > 1 ? [make("small", {}, order.message)] : []);
   }
-  for (const problem of live.configuration_problems ?? []) add("warn", `Configuration: ${problem}`, "Edit…", actions.config);
+  for (const problem of live.configuration_problems ?? []) add(problem, "warn", `Configuration: ${problem}`, "Edit…", actions.config);
   return result;
 }

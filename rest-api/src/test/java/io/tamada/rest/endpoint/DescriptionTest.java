@@ -31,7 +31,7 @@ class DescriptionTest {
             """
             # REST API
 
-            Every member serves this API. Paths, status codes and documents are compatible with Patroni's. `/journal`, `/live`,
+            Every member serves this API. Paths, status codes and documents are compatible with Patroni's. `/journal`, `/leader-changes`, `/plan`, `/config-edit`, `/live`,
             `/trend`, `/events`, `/members`, `/operations`, `/pooler`, `/own-address`, `/console` and `/openapi.json` are Tamada extensions.
 
             Every GET endpoint also supports HEAD and OPTIONS, with the same status code and no body. Reads are served from a
@@ -91,7 +91,7 @@ class DescriptionTest {
             | Requests being handled | 64 reads, 32 commands, and 32 requests to `/pooler` and `/citus` |
             | Request bodies over 1 kB | 8 MB of heap, estimated at 64 times the size and at most 6 MB for one body |
             | Responses over 16 kB that have not been read | 4 MB. Beyond it, a command is executed and returns its status code without a body |
-            | Reads of `/journal`, `/config`, `/trend` and `/openapi.json` | One of each at a time, and three forwarded journal requests. Others wait for up to 2 s |
+            | Reads of `/journal`, `/leader-changes`, `/config`, `/trend` and `/openapi.json` | One of each at a time, and three forwarded journal requests. Others wait for up to 2 s |
 
             This page is generated from the routes by `DescriptionTest`. Every member serves the same description at `/openapi.json`.
             """;

@@ -54,9 +54,11 @@ class CloseAfterStopTest {
     void close_after_stop_waits_for_the_handover() {
         HaAgent agent = leader();
 
+        assertThat(agent.isTerminating()).isFalse();
         agent.stop();
         agent.close();
 
+        assertThat(agent.isTerminating()).isTrue();
         assertThat(server.isUp()).isFalse();
         assertThat(hasLeaderKey()).isFalse();
         assertThat(agent.ended().toCompletableFuture())

@@ -1,24 +1,16 @@
 package io.tamada.client.internal.config;
 
 import io.tamada.configuration.JavaValues;
+import io.tamada.dcs.config.ConfigMerge;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A configuration before and after an edit.
 public record ConfigChange(ConfigDocument before, ConfigDocument after) {
-
-    /// The sections that only group settings, and disappear with the last of them. Any other
-    /// section that is deleted, such as a slot, is deleted as a whole.
-    private static final Set<String> GROUPS =
-            Set.of("postgresql", "postgresql.parameters", "postgresql.recovery_conf", "slots");
 
     /// Applies a program's function, whose result may have values such as a duration.
     public static ConfigChange of(ConfigDocument before, UnaryOperator<ConfigDocument> edit) {
@@ -30,57 +22,7 @@ public record ConfigChange(ConfigDocument before, ConfigDocument after) {
     ///
     /// @param conflicts receives the settings that both have changed in different ways
     ConfigChange onto(ConfigDocument current, List<String> conflicts) {
-        return new ConfigChange(
-                current,
-                ConfigDocument.of(
-                        merged("", before.root(), after.root(), current.root(), conflicts)));
-    }
-
-    private static Map<String, @Nullable Object> merged(
-            String prefix,
-            Map<?, ?> base,
-            Map<?, ?> ours,
-            Map<?, ?> theirs,
-            List<String> conflicts) {
-        Map<String, @Nullable Object> result = new LinkedHashMap<>();
-        Set<Object> keys = new LinkedHashSet<>(theirs.keySet());
-        keys.addAll(ours.keySet());
-        for (Object key : keys) {
-            Object old = base.get(key);
-            Object own = ours.get(key);
-            Object other = theirs.get(key);
-            String path = prefix + key;
-            Object value = other;
-            if (Objects.equals(old, other)) {
-                value = own;
-            } else if (!Objects.equals(old, own) && !Objects.equals(own, other)) {
-                if (isSection(own, path)
-                        && isSection(other, path)
-                        && (old == null || old instanceof Map)) {
-                    value =
-                            merged(
-                                    path + ".",
-                                    entries(old),
-                                    entries(own),
-                                    entries(other),
-                                    conflicts);
-                } else {
-                    conflicts.add(path);
-                }
-            }
-            if (value != null || (ours.containsKey(key) && theirs.containsKey(key))) {
-                result.put(key.toString(), value);
-            }
-        }
-        return result;
-    }
-
-    private static boolean isSection(@Nullable Object value, String path) {
-        return value instanceof Map || (value == null && GROUPS.contains(path));
-    }
-
-    private static Map<?, ?> entries(@Nullable Object section) {
-        return section instanceof Map<?, ?> map ? map : Map.of();
+        return new ConfigChange(current, ConfigMerge.of(before, after, current, conflicts));
     }
 
     public boolean isEmpty() {

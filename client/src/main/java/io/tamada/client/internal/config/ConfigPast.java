@@ -7,6 +7,7 @@ import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.MemberApi;
 import io.tamada.client.internal.Refusal;
 import io.tamada.client.internal.RestReply;
+import io.tamada.dcs.config.Finding;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.ClusterSettings;
@@ -133,8 +134,7 @@ public record ConfigPast(ClusterAccess access) {
                             .ifPresent(time ->
                                     revisions.add(
                                             new ConfigRevision(
-                                                    time,
-                                                    MemberReplies.texts(entry.get("changes")))));
+                                                    time, Finding.texts(entry.get("changes")))));
                 }
             }
         }

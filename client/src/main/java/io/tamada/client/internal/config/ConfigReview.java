@@ -12,7 +12,7 @@ import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.RollingPlan;
 import io.tamada.configuration.ConfigDifference;
 import io.tamada.configuration.DynamicReview;
-import io.tamada.ha.limits.EmptyConfig;
+import io.tamada.dcs.config.Finding;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
@@ -33,11 +33,9 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
     /// The subject of a finding that is the same on all members.
     private static final String DOCUMENT = "configuration";
 
-    private static final String CREDENTIALS =
-            "check ctl.authentication, the certificates in ctl, and restapi.allowlist";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private record Finding(Verdict.Level level, String text) {}
+    private static final Finding NO_OBJECTION = new Finding(false, "no objection");
 
     /// @throws InvalidRequest if a member that is asked does not admit this client
     public ConfigCheck with(ConfigTrial trial) {
@@ -75,7 +73,7 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
             throw new InvalidRequest(
                     Reason.ACCESS_DENIED,
                     "Nothing was changed, because the configuration could not be tried (%s); %s"
-                            .formatted(String.join("; ", denials), CREDENTIALS));
+                            .formatted(String.join("; ", denials), Finding.CREDENTIALS));
         }
         return check;
     }
@@ -105,31 +103,22 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
             List<Finding> findings;
             if (MemberReplies.json(reply) instanceof Map<?, ?> answer
                     && answer.containsKey("rejected")) {
-                findings = findings(answer);
+                List<Finding> objections = Finding.ofTrial(answer, !change.isEmpty());
+                findings = objections.isEmpty() ? List.of(NO_OBJECTION) : objections;
                 PendingRestart restart = MemberFacts.pendingRestart(answer.get("restart"));
                 if (restart.isPending()) {
                     restarts.put(member.name().value(), restart);
                 }
             } else if (DeniedTrial.by(member, replies)) {
                 denials.add(member.name() + ": " + reply.details());
-                findings =
-                        List.of(
-                                new Finding(
-                                        Verdict.Level.PROBLEM,
-                                        "not checked: %s; %s"
-                                                .formatted(reply.details(), CREDENTIALS)));
+                findings = List.of(Finding.denied(reply.details()));
             } else {
-                findings =
-                        List.of(
-                                new Finding(
-                                        Verdict.Level.WARNING,
-                                        "not checked: " + whyNot(member, reply)));
+                findings = List.of(Finding.notTried(member, reply.statusOrZero(), reply.details()));
             }
             findings.forEach(f -> found.computeIfAbsent(f, _ -> new ArrayList<>()).add(member));
         });
-        List<Verdict> verdicts = ownFindings();
-        found.forEach((f, members) ->
-                verdicts.add(new Verdict(f.level(), ClusterAccess.names(members), f.text(), "")));
+        List<Verdict> verdicts = new ArrayList<>(ownFindings());
+        found.forEach((f, members) -> verdicts.add(verdict(ClusterAccess.names(members), f)));
         verdicts.sort(Comparator.comparing(Verdict::level).reversed());
         return new ConfigCheck(changes(), verdicts, restarts, RollingPlan.order(view, restarts));
     }
@@ -142,40 +131,16 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
         DynamicReview review =
                 DynamicReview.ofChange(
                         change.isEmpty() ? ConfigDocument.EMPTY : change.before(), change.after());
-        List<Verdict> verdicts = new ArrayList<>();
-        String empty = EmptyConfig.objection(change.before(), change.after());
-        if (empty != null) {
-            verdicts.add(Verdict.problem(DOCUMENT, empty, ""));
-        }
-        review.problems().forEach(text -> verdicts.add(Verdict.problem(DOCUMENT, text, "")));
-        review.notes().forEach(text -> verdicts.add(Verdict.warning(DOCUMENT, text, "")));
-        return verdicts;
+        return Finding.ofDocument(
+                        change.before(), change.after(), review.problems(), review.notes())
+                .stream()
+                .map(finding -> verdict(DOCUMENT, finding))
+                .toList();
     }
 
-    private List<Finding> findings(Map<?, ?> answer) {
-        List<String> known =
-                change.isEmpty() ? List.of() : MemberReplies.texts(answer.get("already_rejected"));
-        List<Finding> findings = new ArrayList<>();
-        for (String text : MemberReplies.texts(answer.get("rejected"))) {
-            findings.add(
-                    known.contains(text)
-                            ? new Finding(
-                                    Verdict.Level.WARNING, text + " (not caused by this change)")
-                            : new Finding(Verdict.Level.PROBLEM, text));
-        }
-        MemberReplies.texts(answer.get("warnings"))
-                .forEach(text -> findings.add(new Finding(Verdict.Level.WARNING, text)));
-        return findings.isEmpty()
-                ? List.of(new Finding(Verdict.Level.OK, "no objection"))
-                : findings;
-    }
-
-    private static String whyNot(MemberStatus member, RestReply reply) {
-        if (member.software() == null) {
-            return "Patroni cannot try a configuration, and does not keep a bad one out";
-        }
-        return List.of(404, 405, 501).contains(reply.statusOrZero())
-                ? member.software() + " cannot try a configuration"
-                : reply.details();
+    private static Verdict verdict(String about, Finding finding) {
+        Verdict.Level level = finding.refuses() ? Verdict.Level.PROBLEM : Verdict.Level.WARNING;
+        return new Verdict(
+                finding.equals(NO_OBJECTION) ? Verdict.Level.OK : level, about, finding.text(), "");
     }
 }

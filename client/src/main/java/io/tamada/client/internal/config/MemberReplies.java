@@ -37,10 +37,4 @@ final class MemberReplies {
             return null;
         }
     }
-
-    static List<String> texts(@Nullable Object list) {
-        return list instanceof List<?> items
-                ? items.stream().map(String::valueOf).toList()
-                : List.of();
-    }
 }

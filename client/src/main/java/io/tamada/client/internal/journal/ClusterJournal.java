@@ -5,16 +5,15 @@ import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.MemberFacts;
 import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.JsonException;
+import io.tamada.dcs.journal.JournalRecord;
+import io.tamada.dcs.journal.JournalSummary;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.policy.Rule;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The merged decision journals of some members of one group.
@@ -27,25 +26,6 @@ public record ClusterJournal(
 
     /// The number of entries that a member keeps.
     private static final int LIMIT = 1000;
-
-    private static final Comparator<JournalRecord> ORDER =
-            Comparator.comparing(JournalRecord::at)
-                    .thenComparing(JournalRecord::member)
-                    .thenComparingLong(JournalRecord::sequence);
-
-    /// Housekeeping and intermediate steps, which do not explain the state of a member.
-    private static final Set<Rule> ROUTINE =
-            Set.of(
-                    Rule.GUARD,
-                    Rule.GUARD_OFF_IN_PAUSE,
-                    Rule.PUBLISH_STATUS,
-                    Rule.SYNC_SLOTS,
-                    Rule.PROVE_LOGICAL_SLOTS,
-                    Rule.ASK_PEERS,
-                    Rule.ASK_SUCCESSORS,
-                    Rule.ASK_CANDIDATE,
-                    Rule.ASK_CONSENT,
-                    Rule.ASK_VOTES);
 
     /// Reads the journals. Each journal that is not available causes a warning.
     public static ClusterJournal read(
@@ -64,7 +44,7 @@ public record ClusterJournal(
                         .warning("no journal from %s: %s".formatted(member.name(), problem));
             }
         }
-        records.sort(ORDER);
+        records.sort(JournalRecord.ORDER);
         return new ClusterJournal(view, members, records, complete);
     }
 
@@ -85,6 +65,11 @@ public record ClusterJournal(
         }
     }
 
+    /// Returns since when and why the leader leads, or why there is none.
+    public JournalSummary summary() {
+        return JournalSummary.of(view.view(), records);
+    }
+
     /// The records from a given time on. The newest record of each member is always included,
     /// because it still applies.
     public List<JournalRecord> since(Instant from) {
@@ -103,7 +88,7 @@ public record ClusterJournal(
         for (JournalRecord each : records.reversed()) {
             if (byRule.size() < limit
                     && each.member().equals(member.name().value())
-                    && !each.isAnyOf(ROUTINE)) {
+                    && !each.isRoutine()) {
                 byRule.putIfAbsent(each.rule(), each);
             }
         }

@@ -41,6 +41,22 @@ final class ConsoleScripts {
             return pale.join('; ');
             """;
 
+    /// Holds back the results of commands until `release()`, as if they took long.
+    static final String SLOW_COMMANDS =
+            """
+            const fetch = window.fetch;
+            window.release = () => { window.fetch = fetch; };
+            window.fetch = async (url, options) => url.includes('/operations/') ? Response.json({ status: null }) : fetch(url, options);
+            """;
+
+    /// Collects in `shown` what the header says from now on.
+    static final String WATCH_HEADER =
+            """
+            const header = document.querySelector('#summary');
+            window.shown = new Set();
+            new MutationObserver(() => shown.add(header.textContent)).observe(header, { childList: true });
+            """;
+
     private ConsoleScripts() {}
 
     /// An expression for the button of this name.

@@ -1,9 +1,10 @@
 package io.tamada.dist.cluster.console;
 
+import static io.tamada.dist.cluster.console.ConsolePage.ENTER;
+import static io.tamada.dist.cluster.console.ConsolePage.ESCAPE;
+import static io.tamada.dist.cluster.console.ConsolePage.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tamada.dist.Programs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.SampleCluster;
 import io.tamada.harness.Account;
@@ -14,7 +15,6 @@ import io.tamada.testkit.internal.Freezer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,17 +26,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The console in a real browser, before a real cluster. Screenshots are left in `target/console`.
 /// Run with `-Dconsole.rewrite` to replace the one in the manual.
 @Tag("integration")
 class ConsoleTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final String TAB = "\uE004";
-    private static final String ENTER = "\uE007";
-    private static final String ESCAPE = "\uE00C";
-    private static final int PHONE = 390;
+    private static final int PHONE = 320;
     private static final int DESKTOP = 1280;
 
     @TempDir private static Path folder;
@@ -44,13 +42,12 @@ class ConsoleTest {
 
     private static Cluster cluster;
     private WebDriver browser;
+    private ConsolePage page;
     private Member host;
 
     @BeforeAll
     static void startCluster() throws IOException {
-        assumeTrue(
-                Programs.find("chromedriver").isPresent() && Programs.find("chromium").isPresent(),
-                "Chromium and its driver are not installed (Debian: chromium, chromium-driver)");
+        ConsolePage.assumeBrowser();
         cluster = CLUSTERS.in(folder.resolve("cluster")).start();
     }
 
@@ -61,11 +58,12 @@ class ConsoleTest {
         Member leader = cluster.awaitPrimary();
         host = cluster.membersExcept(leader).getFirst();
         browser = WebDriver.start(Files.createTempDirectory(folder, "browser"));
+        page = new ConsolePage(browser);
         browser.use("light", DESKTOP, 900);
         browser.open(host.rest().uri("/console/"));
         Eventually.await(
                 "the members are shown",
-                PATIENCE,
+                TIMEOUT,
                 () ->
                         browser.run("return document.querySelectorAll('.member').length")
                                 .equals("3"));
@@ -81,115 +79,387 @@ class ConsoleTest {
     @Test
     void aSwitchoverIsDoneWithTheKeyboardAlone() throws IOException {
         Member before = cluster.awaitPrimary();
-        tabTo("Switchover…");
+        page.tabTo("Switchover…");
         browser.type(ENTER);
         Eventually.await(
-                "the dialog asks", () -> dialogTitle().equals("Switchover from " + before.name()));
+                "the dialog asks",
+                () -> page.dialogTitle().equals("Switchover from " + before.name()));
         browser.type(host.name());
-        tabTo("Switch over");
+        page.tabTo("Switch over");
         browser.type(ENTER);
-        signIn("not-it");
+        page.signIn("not-it");
         Eventually.await(
                 "the password is called wrong",
-                () -> text("dialog p.bad[role=alert]").contains("password is wrong"));
-        signIn(Account.OPERATOR.password());
-        awaitMessage("Successfully switched over to \"" + host.name() + "\"");
+                () -> page.text("dialog p.bad[role=alert]").contains("password is wrong"));
+        assertThat(page.value("dialog[open] input[autocomplete=username]"))
+                .isEqualTo(Account.OPERATOR.user());
+        page.signIn();
+        page.awaitMessage("Successfully switched over to \"" + host.name() + "\"");
 
         assertThat(cluster.awaitPrimary().name()).isEqualTo(host.name());
         Eventually.await(
                 "the console shows the new leader",
-                PATIENCE,
+                TIMEOUT,
                 () -> {
-                    assertThat(text("#summary"))
-                            .as(text("#notices"))
+                    assertThat(page.text("#summary"))
+                            .as(page.text("#notices"))
                             .contains(host.name() + " is the leader · 3 of 3 members healthy");
-                    return text(".leads .name").startsWith(host.name())
-                            && text("#lease-left").endsWith(" s");
+                    return page.text(".leads .name").startsWith(host.name())
+                            && page.text("#lease-left").endsWith(" s");
                 });
-        assertThat(focused()).as("where the keyboard is afterwards").isEqualTo("Switchover…");
+        assertThat(page.focused()).as("where the keyboard is afterwards").isEqualTo("Switchover…");
         Eventually.await(
                 "the lease is shown as it runs",
                 () ->
                         browser.run("return document.querySelector('#lease').value > 0")
                                 .equals("true"));
-        Eventually.await("the journal is shown", () -> text("#journal").contains("lease"));
-        String reason = before.name() + " handed over to " + host.name() + ", as requested.";
-        Eventually.await("it says why", () -> text("#history li").contains(reason));
-        assertThat(text("#history li .kind")).isEqualTo("Switchover");
+        Eventually.await("the journal is shown", () -> page.text("#journal").contains("lease"));
+        String reason = "switchover from " + before;
+        Eventually.await("it says why", () -> page.text("#history li").contains(reason));
+        assertThat(page.text("#history li .kind")).isEqualTo("Switchover");
         browser.run("document.querySelector('#history summary').click()");
         Eventually.await(
                 "the journals of both tell it step by step",
                 () -> {
-                    String steps = text("#history li .steps");
+                    String steps = page.text("#history li .steps");
                     return steps.contains("demoting self in favor of " + host.name())
                             && steps.contains("promoted self to leader");
                 });
     }
 
     @Test
+    void twoTabsDoNotOverwriteEachOther() throws IOException {
+        String first = browser.currentTab();
+        openEditor();
+        String second = browser.openTab(host.rest().uri("/console/"));
+        openEditor();
+        page.edit("c.maximum_lag_on_failover = 8000000; c.max_timelines_history = 500");
+
+        browser.switchTo(first);
+        page.edit("c.maximum_lag_on_failover = 12000000");
+        page.confirm("Show the change");
+        page.confirm("Apply");
+        page.awaitMessage("The configuration was changed.");
+
+        browser.switchTo(second);
+        page.confirm("Show the change");
+        page.awaitText(
+                "#dialog-error", "maximum_lag_on_failover is now 12000000; you entered 8000000");
+        page.confirm("Show the change");
+        page.awaitText("dialog .changes", "500");
+        cluster.configure(Map.of("primary_start_timeout", 301));
+        page.confirm("Apply");
+        page.awaitText("#dialog-error", "is not applied yet");
+        page.confirm("Apply");
+        page.awaitMessage("The configuration was changed.");
+        assertThat(host.rest().read("/config"))
+                .contains(
+                        "\"maximum_lag_on_failover\": 12000000",
+                        "\"max_timelines_history\": 500",
+                        "\"primary_start_timeout\": 301");
+    }
+
+    @Test
+    @Tag("full")
+    void aRefusedEditIsNotStoredAndCanBeCorrected() throws IOException {
+        String stored = host.rest().read("/config");
+        openEditor();
+        page.edit("c.postgresql.parameters.work_mem = '5MB'");
+        for (String value : List.of("'abc'", "-5", "9999999")) {
+            page.edit("c.postgresql.parameters.max_connections = " + value);
+            assertRefused("max_connections");
+        }
+        page.edit(
+                "delete c.postgresql.parameters.max_connections; c.postgresql.parameters.max_conections = 80");
+        assertRefused("max_conections");
+        page.edit("delete c.postgresql.parameters.max_conections; c.synchronous_mod = true");
+        assertRefused("synchronous_mod");
+        assertThat(host.rest().read("/config")).isEqualTo(stored);
+
+        page.edit("delete c.synchronous_mod");
+        page.confirm("Show the change");
+        page.awaitText("dialog .changes", "5MB");
+        browser.use("light", PHONE, 900);
+        browser.screenshot(
+                Files.createDirectories(Path.of("target", "console")).resolve("review.png"));
+        page.press("Back");
+        assertThat(page.value("textarea")).contains("5MB");
+    }
+
+    private void assertRefused(String setting) throws IOException {
+        page.confirm("Show the change");
+        page.awaitText("#dialog-error", "This change is refused", setting);
+        assertThat(page.text("#dialog-error")).doesNotContain("using", "is used");
+        assertThat(page.text("#dialog-go")).isEqualTo("Show the change");
+    }
+
+    private void openEditor() throws IOException {
+        page.press("Edit configuration…");
+        page.signIn();
+        page.awaitText("#dialog-go:enabled", "Show the change");
+    }
+
+    @Test
+    void aDialogNamesTheSwitchoverThatItWouldReplace() throws IOException {
+        Member leader = cluster.awaitPrimary();
+        page.press("Switchover…");
+        page.schedule("2099-02-02T12:00");
+        Map<String, Object> other =
+                Map.of(
+                        "leader",
+                        leader.name(),
+                        "candidate",
+                        host.name(),
+                        "scheduled_at",
+                        "2098-06-01T12:00:00+00:00");
+        assertThat(host.rest().post("/switchover", other).statusCode()).isEqualTo(202);
+        page.awaitText("#notices", "Switchover to " + host);
+        page.confirm("Switch over");
+        page.awaitText("#dialog-error", "nothing was done yet");
+        page.awaitText("#dialog-body", "replaces the scheduled switchover to " + host, "2098");
+        browser.type(ESCAPE);
+
+        page.press("Switchover…");
+        page.awaitText("#dialog-body", "replaces the scheduled switchover to " + host, "2098");
+        browser.type(ESCAPE);
+        page.press("Cancel it…");
+        page.confirm("Cancel the switchover");
+        page.signIn();
+        page.awaitMessage("scheduled switchover deleted");
+    }
+
+    @Test
+    @Tag("full")
+    void aReinitThatWouldBlockCommitsSaysSo() throws IOException {
+        Member other = otherStandby();
+        cluster.configure(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
+        try {
+            cluster.awaitSynchronousStandby();
+            page.press("Reinitialize " + host);
+            page.awaitText("#dialog-body", "is replaced with a clone");
+            assertThat(page.text("#dialog-body")).doesNotContain("block");
+            browser.type(ESCAPE);
+            other.stop();
+            page.awaitText("#notices", other + ": ");
+            page.awaitRefresh();
+            page.press("Reinitialize " + host);
+            page.awaitText("#dialog-body .bad", "All commits will block until the clone is done");
+        } finally {
+            other.start();
+            cluster.configure(Map.of("synchronous_mode", false, "synchronous_mode_strict", false));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aLoweredLimitNamesTheOrderOfTheRestarts() throws Exception {
+        Member leader = cluster.awaitPrimary();
+        int limit = Integer.parseInt(leader.query("show max_connections"));
+        setMaxConnections(limit - 5);
+        try {
+            page.awaitText(
+                    "#notices",
+                    "Restart in this order: %s, %s, %s.".formatted(leader, host, otherStandby()),
+                    "Restart " + leader + "…");
+            page.press("Restart " + host);
+            page.awaitText("#dialog-body", "will still be pending", "only after its primary");
+        } finally {
+            setMaxConnections(limit);
+        }
+    }
+
+    private static void setMaxConnections(int value) throws IOException {
+        cluster.configure(
+                Map.of("postgresql", Map.of("parameters", Map.of("max_connections", value))));
+    }
+
+    private Member otherStandby() {
+        return cluster.membersExcept(cluster.awaitPrimary()).stream()
+                .filter(member -> member != host)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aRefreshKeepsTheFocusAndEndsAnOutdatedResult() throws IOException {
+        page.press("Pause…");
+        page.confirm("Pause");
+        page.signIn();
+        page.awaitMessage("Paused.");
+        page.awaitText("#notices button", "Resume…");
+        browser.run(
+                "document.querySelector('#notices button').focus(); getSelection().selectAllChildren(document.querySelector('.leads h3'))");
+        page.awaitRefresh();
+        assertThat(browser.run("return String(getSelection())"))
+                .isEqualTo(cluster.awaitPrimary().name());
+        browser.type(ENTER);
+        page.confirm("Resume");
+        page.awaitMessage("Resumed.");
+
+        cluster.configure(Map.of("pause", true));
+        try {
+            page.awaitSummary("warn", "paused");
+            assertThat(page.text("#results")).isEmpty();
+        } finally {
+            cluster.configure(Map.of("pause", false));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aDialogOutlastsARefreshAndReturnsTheFocus() throws IOException {
+        page.press("Restart " + host);
+        page.schedule("2099-01-01T12:00");
+        page.awaitRefresh();
+        assertThat(page.value("dialog [type=datetime-local]")).isEqualTo("2099-01-01T12:00");
+        browser.type(ESCAPE);
+        Eventually.await("the focus returns", () -> page.focused().equals("Restart " + host));
+    }
+
+    @Test
+    @Tag("full")
+    void aCommandOutlivesItsDialogAndItsResultExpires() throws IOException {
+        browser.run(ConsoleScripts.SLOW_COMMANDS);
+        page.press("Make leader " + host);
+        page.confirm("Switch over");
+        page.signIn();
+        page.awaitText("dialog[open]", "It goes on if you close this dialog");
+        page.press("Close");
+        page.awaitMessage("still running");
+        page.press("Edit configuration…");
+        page.edit("c.ttl = 77");
+
+        browser.run("release()");
+        page.awaitText("#results .good", "Switchover from ", "Successfully switched over");
+        assertThat(page.value("dialog[open] textarea")).contains("\"ttl\": 77");
+        browser.type(ESCAPE);
+        page.awaitText("#history summary", "to " + host);
+        browser.run("document.querySelector('#history summary').focus()");
+        Eventually.await("the result expires", TIMEOUT, () -> page.text("#results").isEmpty());
+        browser.type(ENTER);
+        page.awaitText("#history details[open]", "promoted self to leader");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("full")
+    void aLeaderThatEndsAtOnceHasATermOfItsOwn(boolean killed) throws IOException {
+        Member first = cluster.awaitPrimary();
+        Member brief = otherStandby();
+        // Otherwise the first leader may win again.
+        tag(first, true);
+        try {
+            Cluster.askForSwitchover(first, brief);
+            cluster.awaitPrimaryAmong(List.of(brief));
+            if (killed) {
+                brief.killHost();
+            } else {
+                brief.stop();
+            }
+            cluster.awaitPrimaryAmong(List.of(host));
+            browser.open(host.rest().uri("/console/"));
+            page.awaitText("#history li", brief + " → " + host);
+            assertThat(page.text("#history li .kind")).isIn("Failover", "Handover");
+            page.awaitText("#history > li:nth-child(2)", "Switchover", first + " → " + brief);
+        } finally {
+            brief.start();
+            tag(first, false);
+        }
+        page.awaitText(
+                "#history li",
+                brief + " → " + host,
+                killed ? "lease of " + brief + " expired" : "agent on " + brief + " was stopped");
+        page.awaitText("#history > li:nth-child(2)", "Switchover", first + " → " + brief);
+    }
+
+    private static void tag(Member member, boolean nofailover) throws IOException {
+        member.edit("tags: {nofailover: %s}".formatted(nofailover));
+        member.rest().post("/reload", Map.of());
+    }
+
+    @Test
+    @Tag("full")
+    void aMemberThatStopsOrStartsBlamesNoOther() throws IOException {
+        page.press("Edit configuration…");
+        page.declineSignIn();
+        page.awaitText("#dialog-error", "You need to sign in");
+        browser.run(ConsoleScripts.WATCH_HEADER);
+        for (int round = 0; round < 3; round++) {
+            host.stop();
+            try {
+                page.awaitSummary("bad", "This member is not responding");
+            } finally {
+                host.start();
+            }
+            page.awaitSummary("good", "3 of 3 members healthy");
+        }
+        assertThat(browser.run("return [...shown].join('; ')"))
+                .doesNotContain("Unavailable", "Sign in");
+    }
+
+    @Test
     @Tag("full")
     void whatIsPlannedIsShownAndCanBeCancelled() throws IOException {
-        press("Restart " + host.name());
-        browser.run(
-                "document.querySelector('dialog [type=datetime-local]').value = '2099-01-01T12:00'");
-        confirm("Restart");
-        signIn(Account.OPERATOR.password());
-        awaitMessage(host.name() + ": Restart scheduled");
+        page.press("Restart " + host.name());
+        page.schedule("2099-01-01T12:00");
+        page.confirm("Restart");
+        page.signIn();
+        page.awaitMessage("Restart scheduled");
         Eventually.await(
                 "the plan is shown",
-                PATIENCE,
-                () -> text("#notices").contains("Restart of " + host.name() + " on "));
-        press("Cancel it…");
-        confirm("Cancel the restart");
-        awaitMessage(host.name() + ": scheduled restart deleted");
+                TIMEOUT,
+                () -> page.text("#notices").contains("Restart of " + host.name() + " on "));
+        page.press("Cancel it…");
+        page.confirm("Cancel the restart");
+        page.awaitMessage("scheduled restart deleted");
         Eventually.await(
-                "the plan is gone", PATIENCE, () -> !text("#notices").contains("Restart of "));
+                "the plan is gone", TIMEOUT, () -> !page.text("#notices").contains("Restart of "));
     }
 
     @Test
     @Tag("full")
     void membersAndConfigurationAreCommandedFromHere() throws IOException {
         Member leader = cluster.awaitPrimary();
-        press("Pause…");
-        confirm("Pause");
-        signIn(Account.OPERATOR.password());
-        awaitMessage("Paused.");
+        page.press("Pause…");
+        page.confirm("Pause");
+        page.signIn();
+        page.awaitMessage("Paused.");
         awaitConfiguration(leader, text -> text.contains("\"pause\": true"));
         Eventually.await(
                 "the pause is shown",
-                () -> text("#summary").contains("paused: no automatic failover"));
-        press("Resume…");
-        confirm("Resume");
-        awaitMessage("Resumed.");
+                () -> page.text("#summary").contains("paused: no automatic failover"));
+        page.press("Resume…");
+        page.confirm("Resume");
+        page.awaitMessage("Resumed.");
         awaitConfiguration(leader, text -> !text.contains("\"pause\""));
 
-        press("Edit configuration…");
+        page.press("Edit configuration…");
         Eventually.await(
-                "the configuration is there", () -> value("textarea").contains("\"loop_wait\": 1"));
+                "the configuration is there",
+                () -> page.value("textarea").contains("\"loop_wait\": 1"));
         browser.run(
                 "const t = document.querySelector('textarea'); t.value = t.value.replace('\"ttl\": 20', '\"ttl\": 21')");
-        confirm("Show the change");
+        page.confirm("Show the change");
         Eventually.await(
                 "the change is shown",
-                () -> text("dialog .changes tbody").replaceAll("\\s+", " ").equals("ttl 20 21"));
-        confirm("Apply");
-        awaitMessage("The configuration was changed.");
+                () ->
+                        page.text("dialog .changes tbody")
+                                .replaceAll("\\s+", " ")
+                                .equals("ttl 20 21"));
+        page.confirm("Apply");
+        page.awaitMessage("The configuration was changed.");
         awaitConfiguration(leader, text -> text.contains("\"ttl\": 21"));
 
-        Member other =
-                cluster.members().stream()
-                        .filter(m -> m != host && m != leader)
-                        .findFirst()
-                        .orElseThrow();
-        press("Restart " + other.name());
-        confirm("Restart");
-        awaitMessage(other.name() + ": restarted successfully");
+        Member other = otherStandby();
+        page.press("Restart " + other.name());
+        page.confirm("Restart");
+        page.awaitMessage("restarted successfully");
         cluster.awaitHealthy();
-        press("Reinitialize " + other.name());
-        confirm("Reinitialize");
+        page.press("Reinitialize " + other.name());
+        page.confirm("Reinitialize");
         Eventually.await(
                 "the name is asked for",
-                () -> text("#dialog-error").startsWith("The name does not match"));
+                () -> page.text("#dialog-error").startsWith("The name does not match"));
         browser.type(ESCAPE);
     }
 
@@ -197,26 +467,26 @@ class ConsoleTest {
     @Tag("full")
     void aMissingMemberCanBeRemovedAndReturn() throws IOException {
         Member leader = cluster.awaitPrimary();
-        awaitSummary("good", "3 of 3 members healthy");
+        page.awaitSummary("good", "3 of 3 members healthy");
         ProcessHandle agent = leader.agent().orElseThrow();
         Freezer.freeze(agent);
         try {
-            awaitSummary("warn", "2 of 3 members healthy");
+            page.awaitSummary("warn", "2 of 3 members healthy");
             Eventually.await(
                     "the lost member is shown",
-                    PATIENCE,
-                    () -> text(".member.missing").contains(leader.name()));
-            press("Remove " + leader.name());
-            confirm("Remove");
-            signIn(Account.OPERATOR.password());
-            awaitMessage(leader.name() + " was removed");
+                    TIMEOUT,
+                    () -> page.text(".member.missing").contains(leader.name()));
+            page.press("Remove " + leader.name());
+            page.confirm("Remove");
+            page.signIn();
+            page.awaitMessage(leader.name() + " was removed");
             // It is still a voter of the embedded DCS.
-            awaitSummary("warn", "2 of 2 members healthy");
-            assertThat(text("#notices")).contains("remove-store-server");
+            page.awaitSummary("warn", "2 of 2 members healthy");
+            assertThat(page.text("#notices")).contains("remove-store-server");
         } finally {
             Freezer.thaw(agent);
         }
-        awaitSummary("good", "3 of 3 members healthy");
+        page.awaitSummary("good", "3 of 3 members healthy");
     }
 
     @Test
@@ -230,9 +500,9 @@ class ConsoleTest {
             browser.open(host.rest().uri("/console/"));
             Eventually.await(
                     "the label",
-                    PATIENCE,
-                    () -> text("#history li").contains("handed over to " + host));
-            assertThat(text("#history li .kind")).isEqualTo("Switchover");
+                    TIMEOUT,
+                    () -> page.text("#history li").contains("switchover from " + former));
+            assertThat(page.text("#history li .kind")).isEqualTo("Switchover");
         } finally {
             former.start();
         }
@@ -245,12 +515,12 @@ class ConsoleTest {
         former.stop();
         try {
             cluster.awaitPrimaryAmong(cluster.membersExcept(former));
-            awaitChange(host, "Handover", former + " was shut down.");
+            awaitChange(host, "Handover", former + " was shut down");
         } finally {
             former.start();
         }
         cluster.awaitHealthy();
-        awaitChange(host, "Handover", former + ": shutting down");
+        awaitChange(host, "Handover", "the agent on " + former + " was stopped");
     }
 
     @Test
@@ -260,7 +530,7 @@ class ConsoleTest {
         Member member = single.awaitPrimary();
         stopAsIfAtOnce(member, "bootstrap_lead");
         member.start();
-        awaitChange(single.awaitPrimary(), "Restart", member + " was shut down, and resumed");
+        awaitChange(single.awaitPrimary(), "Restart", "the agent on " + member + " was stopped");
     }
 
     @Test
@@ -278,7 +548,7 @@ class ConsoleTest {
             former.start();
         }
         cluster.awaitHealthy();
-        awaitChange(host, "Handover", former + ": shutting down");
+        awaitChange(host, "Handover", "the agent on " + former + " was stopped");
     }
 
     /// Leaves the journal of a leader that was stopped before its first cycle in steady state.
@@ -300,12 +570,12 @@ class ConsoleTest {
         browser.open(server.rest().uri("/console/"));
         Eventually.await(
                 "the label",
-                PATIENCE,
+                TIMEOUT,
                 () -> {
-                    assertThat(text("#history li")).contains(reason);
+                    assertThat(page.text("#history li")).contains(reason);
                     return true;
                 });
-        assertThat(text("#history li .kind")).isEqualTo(kind);
+        assertThat(page.text("#history li .kind")).isEqualTo(kind);
     }
 
     /// Neither the survivors' pages nor the lost host's own page stay green.
@@ -313,49 +583,42 @@ class ConsoleTest {
     @Tag("full")
     void aHostThatStopsRespondingIsShownEverywhere() throws IOException {
         Member leader = cluster.awaitPrimary();
-        awaitSummary("good", "3 of 3 members healthy");
-        assertThat(text("#failover")).startsWith("A failover would promote ");
-        assertThat(text("#age")).matches("Updated \\d+ s ago");
+        page.awaitSummary("good", "3 of 3 members healthy");
+        assertThat(page.text("#failover")).startsWith("A failover would promote ");
+        assertThat(page.text("#age")).matches("Updated \\d+ s ago");
         ProcessHandle agent = leader.agent().orElseThrow();
         Freezer.freeze(agent);
         try {
             Eventually.await(
                     "the lost member is shown",
-                    PATIENCE,
-                    () -> text(".member.missing").contains(leader.name()));
-            awaitSummary("warn", "2 of 3 members healthy");
-            assertThat(text("#notices"))
+                    TIMEOUT,
+                    () -> page.text(".member.missing").contains(leader.name()));
+            page.awaitSummary("warn", "2 of 3 members healthy");
+            assertThat(page.text("#notices"))
                     .contains(leader.name() + ": is missing", "critical · start it");
-            assertThat(text("#notices .consequence")).contains("DCS server");
-            assertThat(text("#notices")).doesNotContain("remove-store-server");
+            assertThat(page.text("#notices .consequence")).contains("DCS server");
+            assertThat(page.text("#notices")).doesNotContain("remove-store-server");
 
         } finally {
             Freezer.thaw(agent);
         }
-        awaitSummary("good", "3 of 3 members healthy");
+        page.awaitSummary("good", "3 of 3 members healthy");
 
         ProcessHandle own = host.agent().orElseThrow();
         Freezer.freeze(own);
         try {
-            awaitSummary("bad", "This member is not responding");
-            assertThat(text("#failover")).isEmpty();
+            page.awaitSummary("bad", "This member is not responding");
+            assertThat(page.text("#failover")).isEmpty();
         } finally {
             Freezer.thaw(own);
         }
-        awaitSummary("good", "3 of 3 members healthy");
-    }
-
-    private void awaitSummary(String color, String part) {
-        Eventually.await(
-                "the header says " + part,
-                PATIENCE,
-                () -> text("#summary." + color).contains(part));
+        page.awaitSummary("good", "3 of 3 members healthy");
     }
 
     @Test
     @Tag("full")
     void itCanBeReadByEverybody() throws IOException {
-        assertThat(focusOrder(12))
+        assertThat(page.focusOrder(12))
                 .startsWith("Skip to the members", "Switchover…", "Pause…", "Edit configuration…")
                 .contains("Restart " + host.name(), "Reinitialize " + host.name())
                 .doesNotContain("");
@@ -381,13 +644,13 @@ class ConsoleTest {
         try (Cluster sample =
                 SampleCluster.start(CLUSTERS.in(folder.resolve("sample")).names("node"), false)) {
             browser.open(sample.standbys().getFirst().rest().uri("/console/"));
-            awaitSummary("good", "3 of 3 members healthy");
+            page.awaitSummary("good", "3 of 3 members healthy");
             Eventually.await(
                     "the lease and the promise are shown",
-                    PATIENCE,
+                    TIMEOUT,
                     () ->
-                            text("#lease-left").endsWith(" s")
-                                    && text("#failover").contains("lose no commits"));
+                            page.text("#lease-left").endsWith(" s")
+                                    && page.text("#failover").contains("lose no commits"));
             photographMembers();
         }
     }
@@ -435,49 +698,12 @@ class ConsoleTest {
         browser.screenshot(Path.of("target", "console", scheme + "-" + width + ".png"));
         browser.use(scheme, width, 900);
         browser.run("document.querySelector('#switchover').click()");
-        Eventually.await("the dialog asks", () -> dialogTitle().startsWith("Switchover from "));
+        Eventually.await(
+                "the dialog asks", () -> page.dialogTitle().startsWith("Switchover from "));
         assertThat(browser.run(ConsoleScripts.PALE_TEXTS)).as("contrast: " + seen).isEqualTo("");
         browser.screenshot(Path.of("target", "console", scheme + "-" + width + "-dialog.png"));
         browser.type(ESCAPE);
-        Eventually.await("the dialog is closed", () -> dialogTitle().isEmpty());
-    }
-
-    private List<String> focusOrder(int steps) throws IOException {
-        List<String> order = new ArrayList<>();
-        for (int i = 0; i < steps; i++) {
-            browser.type(TAB);
-            order.add(focused());
-        }
-        return order;
-    }
-
-    private void tabTo(String name) throws IOException {
-        for (int i = 0; i < 40; i++) {
-            if (focused().equals(name)) {
-                return;
-            }
-            browser.type(TAB);
-        }
-        assertThat(focusOrder(40)).contains(name);
-    }
-
-    private void signIn(String password) throws IOException {
-        Eventually.await(
-                "it asks who we are",
-                () ->
-                        !value("dialog[open] input[type=password]").equals("null")
-                                && value("dialog[open] input[type=password]").isEmpty());
-        browser.type(Account.OPERATOR.user() + TAB + password + ENTER);
-    }
-
-    private void press(String name) throws IOException {
-        browser.run(ConsoleScripts.button(name) + ".click()");
-        Eventually.await("the dialog asks", () -> !dialogTitle().isEmpty());
-    }
-
-    private void confirm(String name) throws IOException {
-        Eventually.await("it can be confirmed: " + name, () -> text("#dialog-go").equals(name));
-        browser.run("document.querySelector('#dialog-go').click()");
+        Eventually.await("the dialog is closed", () -> page.dialogTitle().isEmpty());
     }
 
     /// What a member shows is what it saw last, so a change may take a moment.
@@ -485,35 +711,5 @@ class ConsoleTest {
         Eventually.await(
                 "the change arrived at " + member.name(),
                 () -> expected.test(member.rest().read("/config")));
-    }
-
-    private void awaitMessage(String part) throws IOException {
-        try {
-            Eventually.await("it says " + part, PATIENCE, () -> text("#message").contains(part));
-        } catch (AssertionError e) {
-            String shown = text("#message") + "; in the dialog: " + text("dialog[open]");
-            throw new AssertionError(e.getMessage() + "; it says " + shown, e);
-        }
-    }
-
-    private String focused() throws IOException {
-        return browser.run(ConsoleScripts.FOCUSED);
-    }
-
-    private String dialogTitle() throws IOException {
-        return browser.run(
-                "const d = document.querySelector('dialog[open] h2'); return d ? d.textContent : ''");
-    }
-
-    private String text(String selector) throws IOException {
-        return browser.run(
-                "const n = document.querySelector('"
-                        + selector
-                        + "'); return n ? n.innerText : null");
-    }
-
-    private String value(String selector) throws IOException {
-        return browser.run(
-                "const n = document.querySelector('" + selector + "'); return n ? n.value : null");
     }
 }

@@ -87,6 +87,8 @@ final class WebDriver implements AutoCloseable {
         return Map.of(
                 "alwaysMatch",
                 Map.of(
+                        "acceptInsecureCerts",
+                        true,
                         "goog:chromeOptions",
                         Map.of("args", flags),
                         "goog:loggingPrefs",
@@ -95,6 +97,22 @@ final class WebDriver implements AutoCloseable {
 
     void open(URI page) throws IOException {
         command("POST", "/url", Map.of("url", page.toString()));
+    }
+
+    String currentTab() throws IOException {
+        return command("GET", "/window", null).text();
+    }
+
+    /// Opens a page in a new tab, which becomes the current one.
+    String openTab(URI page) throws IOException {
+        String tab = command("POST", "/window/new", Map.of("type", "tab")).at("handle").text();
+        switchTo(tab);
+        open(page);
+        return tab;
+    }
+
+    void switchTo(String tab) throws IOException {
+        command("POST", "/window", Map.of("handle", tab));
     }
 
     /// Runs the body of a function in the page.

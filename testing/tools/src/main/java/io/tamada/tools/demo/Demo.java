@@ -41,6 +41,7 @@ public final class Demo {
     private final List<String> failures = new ArrayList<>();
     private final Cluster cluster;
     private final Path folder;
+    private final Path tamadactl;
     private final boolean synchronous;
     private final int size;
 
@@ -51,9 +52,10 @@ public final class Demo {
         void happen() throws IOException, InterruptedException;
     }
 
-    private Demo(Cluster cluster, Path folder, boolean synchronous) {
+    private Demo(Cluster cluster, Path folder, Path tamadactl, boolean synchronous) {
         this.cluster = cluster;
         this.folder = folder;
+        this.tamadactl = tamadactl;
         this.synchronous = synchronous;
         this.size = cluster.members().size();
     }
@@ -67,10 +69,11 @@ public final class Demo {
         boolean faults = !flags.contains("pooler") && !flags.contains("upgrade");
         boolean quorum = faults && !flags.contains("sync") && !flags.contains("async");
         boolean synchronous = quorum || flags.contains("sync");
+        Software software = Software.tamada(Path.of(arguments[1]));
         Cluster cluster =
                 new ClusterBuilder(
                                 folder,
-                                Software.tamada(Path.of(arguments[1])),
+                                software,
                                 Path.of(arguments[2]))
                         .members(Integer.parseInt(arguments[3]))
                         .timings(faults ? Timings.FAST : Timings.TESTS)
@@ -92,7 +95,7 @@ public final class Demo {
                             ? 0
                             : 1);
         }
-        boolean good = new Demo(cluster, folder, synchronous).run(flags.contains("keep"));
+        boolean good = new Demo(cluster, folder, software.ctl(), synchronous).run(flags.contains("keep"));
         if (flags.contains("keep") && good) {
             Runtime.getRuntime().removeShutdownHook(cleanUp);
         }
@@ -357,6 +360,9 @@ public final class Demo {
                         + " -p "
                         + first.postgresPort()
                         + " -U postgres");
+        screen.say("web console: " + first.rest().uri("/console/"));
+        screen.say("its login: user %s, password %s".formatted(Account.OPERATOR.user(), Account.OPERATOR.password()));
+        screen.say("%s -c %s list".formatted(tamadactl, first.configuration()));
         screen.say("configuration and logs: " + folder);
         screen.say("to stop it: ./demo --stop " + folder);
     }

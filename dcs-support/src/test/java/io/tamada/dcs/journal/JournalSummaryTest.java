@@ -1,4 +1,4 @@
-package io.tamada.client.internal.journal;
+package io.tamada.dcs.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,8 @@ class JournalSummaryTest {
                             "",
                             List.of(),
                             "",
-                            1));
+                            1,
+                            Map.of()));
         }
     }
 
@@ -118,7 +120,16 @@ class JournalSummaryTest {
         List<String> because = List.of("pg0 was the leader and has shut down");
         records.add(
                 new JournalRecord(
-                        START.plusSeconds(100), "pg1", 9, "", "win_race", "", because, "", 1));
+                        START.plusSeconds(100),
+                        "pg1",
+                        9,
+                        "",
+                        "win_race",
+                        "",
+                        because,
+                        "",
+                        1,
+                        Map.of()));
         add(101, "pg1", Rule.PROMOTE, Rule.LEADS);
         assertThat(summary("pg1").reason()).isEqualTo("pg0 was shut down");
     }

@@ -1,5 +1,6 @@
-package io.tamada.client.internal;
+package io.tamada.dcs.health.internal;
 
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,23 @@ public record RestartOrder(MemberStatus member, @Nullable MemberStatus restarted
             order.addAll(entries(standbys, primaries.getLast()));
         }
         return order;
+    }
+
+    /// The order for the members that need a restart.
+    public static List<RestartOrder> pending(ClusterView view) {
+        return of(view.members().values().stream().filter(MemberStatus::isRestartPending).toList());
+    }
+
+    /// Returns the order and its reason, for people.
+    public static String advice(List<RestartOrder> order) {
+        List<String> names = order.stream().map(entry -> entry.member().name().value()).toList();
+        boolean lowers = order.stream().anyMatch(entry -> entry.restartedPrimary() != null);
+        return "Restart in this order: %s.%s"
+                .formatted(
+                        String.join(", ", names),
+                        lowers
+                                ? " A standby can lower this limit only after its primary has."
+                                : "");
     }
 
     private static List<RestartOrder> entries(

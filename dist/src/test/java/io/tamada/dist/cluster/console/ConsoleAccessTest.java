@@ -1,0 +1,128 @@
+package io.tamada.dist.cluster.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dist.cluster.fixture.Clusters;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
+import io.tamada.testkit.Certificates;
+import io.tamada.testkit.internal.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The ways in which a browser reaches the console.
+@Tag("integration")
+@Tag("full")
+class ConsoleAccessTest {
+
+    @TempDir private static Path folder;
+    @RegisterExtension private static final Clusters CLUSTERS = new Clusters();
+
+    private static Cluster cluster;
+    private WebDriver browser;
+    private ConsolePage page;
+
+    @BeforeAll
+    static void startCluster() throws IOException {
+        ConsolePage.assumeBrowser();
+        cluster = CLUSTERS.in(folder.resolve("cluster")).start();
+    }
+
+    @BeforeEach
+    void startBrowser() throws IOException {
+        cluster.awaitHealthy();
+        browser = WebDriver.start(Files.createTempDirectory(folder, "browser"));
+        page = new ConsolePage(browser);
+    }
+
+    @AfterEach
+    void close() {
+        if (browser != null) {
+            browser.close();
+        }
+    }
+
+    @Test
+    void itWorksOverHttps() throws Exception {
+        try (Cluster secure = CLUSTERS.in(folder.resolve("secure")).members(2).build()) {
+            Certificates authority = Certificates.authority(folder.resolve("pki"));
+            for (Member member : secure.members()) {
+                Certificates.Signed own = authority.sign(member.name(), member.host().address());
+                member.edit(
+                        "{restapi: {certfile: '%s', keyfile: '%s'}, ctl: {cacert: '%s'}}"
+                                .formatted(own.certificate(), own.key(), authority.ca()));
+            }
+            secure.start();
+            Member leader = secure.awaitPrimary();
+            browser.open(leader.rest().uri("/console"));
+            assertThat(browser.run("return location.protocol")).isEqualTo("https:");
+            page.awaitText("#summary", leader + " is the leader");
+            restart(secure.standbys().getFirst(), true);
+        }
+    }
+
+    @Test
+    void withAuthenticatedReadsItShowsNothingWithoutThePassword() throws IOException {
+        Member host = cluster.standbys().getFirst();
+        authenticateReads(host, true);
+        try {
+            browser.open(host.rest().uri("/console/"));
+            page.declineSignIn();
+            page.awaitSummary("bad", "Sign in to see the cluster");
+            assertThat(page.text("body")).doesNotContain(host.name());
+
+            page.press("Sign in");
+            page.signIn();
+            page.awaitSummary("good", "3 of 3 members healthy");
+            page.awaitText("#history", "No leader changes");
+            restart(cluster.standbys().getLast(), false);
+        } finally {
+            authenticateReads(host, false);
+        }
+    }
+
+    private static void authenticateReads(Member member, boolean on) throws IOException {
+        member.edit("restapi: {authenticate_reads: %s}".formatted(on));
+        member.rest().post("/reload", Map.of());
+        Eventually.await("the reload", () -> member.rest().status("/live") == (on ? 401 : 200));
+    }
+
+    @Test
+    void itWorksBehindAProxyWithAPathPrefix() throws IOException {
+        Member host = cluster.standbys().getFirst();
+        try (ReverseProxy proxy = new ReverseProxy(host.rest().uri("/"))) {
+            browser.open(proxy.uri("/console"));
+            page.awaitSummary("good", "3 of 3 members healthy");
+            restart(cluster.standbys().getLast(), true);
+            assertThat(browser.requests())
+                    .allMatch(address -> address.startsWith(proxy.uri("/").toString()));
+
+            host.stop();
+            try {
+                page.awaitSummary("bad", "This member is not responding");
+            } finally {
+                host.start();
+            }
+            page.awaitSummary("good", "3 of 3 members healthy");
+        }
+    }
+
+    /// A command that needs a plan, the password, and another member.
+    private void restart(Member member, boolean signIn) throws IOException {
+        page.press("Restart " + member);
+        page.confirm("Restart");
+        if (signIn) {
+            page.signIn();
+        }
+        page.awaitMessage("restarted successfully");
+    }
+}

@@ -1,0 +1,249 @@
+package io.tamada.rest.endpoint;
+
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.dcs.config.ConfigMerge;
+import io.tamada.dcs.config.Finding;
+import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.ha.HaNode;
+import io.tamada.ha.dcs.ReadResult;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Versioned;
+import io.tamada.ha.settings.Refusals;
+import io.tamada.rest.MemberRelay.Reply;
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Edits the dynamic configuration as `tamadactl edit-config` does: a concurrent change of other
+/// settings is kept, and every member tries the result before it is stored.
+///
+/// @param ownCheck this member's `POST /config-check`
+record ConfigEditEndpoint(
+        HaNode node, StoreCommands store, ConfigEndpoint config, Endpoint ownCheck, int bytesMax) {
+
+    private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(30);
+
+    static Operation operation() {
+        return Operation.of(
+                        "Reviews or stores an edit of the dynamic configuration. As with `tamadactl edit-config`, what others have changed meanwhile is kept, and all members try the result.")
+                .body(
+                        "`before`, the configuration that was edited, and `after`, the result. To store it, also the `revision` that its review returned.")
+                .query(
+                        ConfigEndpoint.DRY_RUN,
+                        "If `true`, stores nothing and returns the review: the `current` configuration and its `revision`, the resulting `config`, whether that is `acceptable`, the `findings`, and the `conflicts`, which are the settings that somebody else has changed in another way. `config` has their values.")
+                .answers(200, "The review, or the new configuration.")
+                .answers(400, "A field is missing, or the edit is not acceptable.")
+                .answers(
+                        409,
+                        "The configuration is no longer at that revision, or the edit has conflicts.")
+                .answers(502, "The DCS rejected the write.")
+                .answers(503, "The DCS is unreachable, or another check is running.");
+    }
+
+    Response post(Request request) throws InterruptedException {
+        return switch (Bodies.required(request, bytesMax)) {
+            case Bodies.Body.Bad(Response answer) -> answer;
+            case Bodies.Body.Given(var body)
+                    when !(body.get("before") instanceof Map && body.get("after") instanceof Map)
+                            || !(request.isAsked(ConfigEndpoint.DRY_RUN)
+                                    || body.get("revision") instanceof String) ->
+                    Response.text(
+                            400,
+                            "before and after must be objects, and revision that of the review");
+            case Bodies.Body.Given(var body) ->
+                    switch (store.read()) {
+                        case ReadResult.Unknown(String problem) ->
+                                StoreCommands.unreachable(problem);
+                        case ReadResult.Seen(ClusterView view) ->
+                                edit(request, ConfigDocument.of(body), view);
+                    };
+        };
+    }
+
+    private Response edit(Request request, ConfigDocument body, ClusterView view)
+            throws InterruptedException {
+        Versioned<ConfigDocument> current = view.config();
+        if (current == null) {
+            return ConfigEndpoint.NO_CONFIG;
+        }
+        List<String> conflicts = new ArrayList<>();
+        ConfigDocument merged =
+                ConfigMerge.of(
+                        body.section("before"), body.section("after"), current.value(), conflicts);
+        boolean dryRun = request.isAsked(ConfigEndpoint.DRY_RUN);
+        if (!dryRun
+                && !(conflicts.isEmpty()
+                        && current.revision().value().equals(body.at("revision")))) {
+            return Response.error(
+                    409,
+                    ErrorCode.CONFLICT,
+                    "The configuration was changed meanwhile; review the edit again");
+        }
+        Review review = new Review();
+        if (conflicts.isEmpty() && !merged.equals(current.value())) {
+            Response untried = review(request, view, current.value(), merged, review);
+            if (untried != null) {
+                return untried;
+            }
+        }
+        List<String> problems = review.problems();
+        if (!dryRun) {
+            return problems.isEmpty()
+                    ? config.store(current, merged)
+                    : Response.error(
+                            400,
+                            ErrorCode.INVALID_CONFIG,
+                            "Nothing was changed. " + Refusals.of(problems));
+        }
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("revision", current.revision().value());
+        document.put("current", current.value().root());
+        document.put("config", merged.root());
+        document.put("conflicts", conflicts);
+        document.put("acceptable", conflicts.isEmpty() && problems.isEmpty());
+        document.put("findings", review.document());
+        return Response.json(200, document);
+    }
+
+    /// Returns the response of this member if it could not judge the change, otherwise null.
+    private @Nullable Response review(
+            Request request,
+            ClusterView view,
+            ConfigDocument before,
+            ConfigDocument after,
+            Review review)
+            throws InterruptedException {
+        Response refusal = ConfigEndpoint.refusal(view, after);
+        if (refusal != null) {
+            review.add(new Finding(true, refusal.bodyText()), null);
+            return null;
+        }
+        String candidate = Json.compact(after.root());
+        Response own = ownCheck.answer(request.with(new Request.Read.Complete(candidate)));
+        if (own.status() != 200 && own.status() != 501) {
+            return own;
+        }
+        Reply ownReply = new Reply.Answered(own.status(), "", own.bodyText());
+        Map<?, ?> general = trial(ownReply);
+        Finding.ofDocument(
+                        before,
+                        after,
+                        Finding.texts(general.get("problems")),
+                        Finding.texts(general.get("notes")))
+                .forEach(finding -> review.add(finding, null));
+
+        AllMembers all = new AllMembers(node);
+        List<MemberStatus> members = List.copyOf(view.members().values());
+        List<Reply> replies =
+                all.ask(
+                        members,
+                        member ->
+                                all.isSelf(member)
+                                        ? ownReply
+                                        : all.send(
+                                                member,
+                                                "POST",
+                                                "/config-check",
+                                                candidate,
+                                                TRIAL_TIMEOUT),
+                        () -> new Reply.Silent("the request was cancelled"));
+        for (int i = 0; i < members.size(); i++) {
+            MemberStatus member = members.get(i);
+            findings(member, replies.get(i)).forEach(finding -> review.add(finding, member));
+        }
+        return null;
+    }
+
+    private static List<Finding> findings(MemberStatus member, Reply reply) {
+        Map<?, ?> trial = trial(reply);
+        if (trial.isEmpty()) {
+            return List.of(
+                    switch (reply) {
+                        case Reply.Silent(String problem) -> Finding.notTried(member, 0, problem);
+                        case Reply.Answered(int status, _, String text) ->
+                                member.software() != null
+                                                && ErrorCode.ofStatus(status)
+                                                        == ErrorCode.ACCESS_DENIED
+                                        ? Finding.denied(text)
+                                        : Finding.notTried(member, status, text);
+                    });
+        }
+        List<Finding> findings = new ArrayList<>(Finding.ofTrial(trial, true));
+        if (trial.get("restart") instanceof Map<?, ?> restart
+                && !restart.isEmpty()
+                && findings.stream().noneMatch(Finding::refuses)) {
+            findings.add(
+                    new Finding(
+                            false,
+                            "restart needed for %s, in this order: %s"
+                                    .formatted(
+                                            String.join(
+                                                    ", ",
+                                                    Finding.texts(List.copyOf(restart.keySet()))),
+                                            String.join(
+                                                    ", ",
+                                                    Finding.texts(trial.get("restart_order"))))));
+        }
+        return findings;
+    }
+
+    /// Returns an empty map unless the member has tried the configuration.
+    private static Map<?, ?> trial(Reply reply) {
+        try {
+            return reply instanceof Reply.Answered(int status, _, String text)
+                            && status == 200
+                            && Json.parse(text) instanceof Map<?, ?> answer
+                            && answer.containsKey("rejected")
+                    ? answer
+                    : Map.of();
+        } catch (JsonException _) {
+            return Map.of();
+        }
+    }
+
+    /// The findings, each with the members that have it.
+    private static final class Review {
+        private final Map<Finding, List<String>> found = new LinkedHashMap<>();
+
+        /// @param member null for a finding that is the same on all
+        void add(Finding finding, @Nullable MemberStatus member) {
+            // A refused value is not stored, so nothing is used in its place.
+            Finding worded =
+                    finding.refuses()
+                            ? new Finding(true, Refusals.of(List.of(finding.text())))
+                            : finding;
+            List<String> members = found.computeIfAbsent(worded, _ -> new ArrayList<>());
+            if (member != null) {
+                members.add(member.name().value());
+            }
+        }
+
+        List<String> problems() {
+            return found.keySet().stream().filter(Finding::refuses).map(Finding::text).toList();
+        }
+
+        List<Map<String, Object>> document() {
+            List<Map<String, Object>> all = new ArrayList<>();
+            found.forEach((finding, members) ->
+                    all.add(
+                            new TreeMap<>(
+                                    Map.of(
+                                            "refuses",
+                                            finding.refuses(),
+                                            "message",
+                                            finding.text(),
+                                            "members",
+                                            members))));
+            return all;
+        }
+    }
+}

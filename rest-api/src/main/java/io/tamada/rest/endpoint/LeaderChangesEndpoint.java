@@ -1,0 +1,133 @@
+package io.tamada.rest.endpoint;
+
+import io.tamada.dcs.JsonException;
+import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.journal.JournalRecord;
+import io.tamada.dcs.journal.JournalSummary;
+import io.tamada.dcs.journal.LeaderChanges;
+import io.tamada.ha.HaNode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.rest.MemberRelay.Reply;
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Explains the latest changes of the leader from the journals of all members.
+record LeaderChangesEndpoint(HaNode node) {
+
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
+    private static final int CHANGES_MAX = 20;
+    private static final int STEPS_MAX = 40;
+
+    static Operation operation() {
+        return Operation.of(
+                        "Asks all members for their journals, and explains the last 20 changes of the leader as `tamadactl why` does.")
+                .answers(
+                        200,
+                        "The `changes`, newest first, each with `from`, `to`, `at`, `kind`, `reason`, `timeline_switch` and `steps`. What is unknown is null, or the kind `unknown`. The other kinds are `switchover`, `handover`, `failover`, `restart` and `promotion`. `unavailable` names the members that did not return their journal.")
+                .answers(503, ReadEndpoints.UNINFORMED);
+    }
+
+    Response get(Request request) {
+        ClusterView view = node.status().view();
+        if (view == null) {
+            return ReadEndpoints.NO_VIEW;
+        }
+        // Patroni has no journal.
+        List<MemberStatus> asked =
+                view.members().values().stream().filter(m -> m.software() != null).toList();
+        List<Optional<List<JournalRecord>>> journals =
+                new AllMembers(node).ask(asked, this::journal, Optional::empty);
+        List<JournalRecord> records = new ArrayList<>();
+        List<String> unavailable = new ArrayList<>();
+        for (int i = 0; i < asked.size(); i++) {
+            journals.get(i).ifPresent(records::addAll);
+            if (journals.get(i).isEmpty()) {
+                unavailable.add(asked.get(i).name().value());
+            }
+        }
+        records.sort(JournalRecord.ORDER);
+        TimelineHistory history = Objects.requireNonNullElse(view.history(), TimelineHistory.EMPTY);
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put(
+                "changes",
+                LeaderChanges.of(history, records).reversed().stream()
+                        .limit(CHANGES_MAX)
+                        .map(LeaderChangesEndpoint::change)
+                        .toList());
+        document.put("unavailable", unavailable);
+        return Response.json(200, document);
+    }
+
+    private Optional<List<JournalRecord>> journal(MemberStatus member) throws InterruptedException {
+        String name = member.name().value();
+        AllMembers members = new AllMembers(node);
+        if (members.isSelf(member)) {
+            return Optional.of(
+                    node.journal(ReadEndpoints.JOURNAL_MAX).stream()
+                            .map(entry -> JournalRecord.of(name, entry))
+                            .toList());
+        }
+        Reply reply =
+                members.send(
+                        member,
+                        "GET",
+                        "/journal?limit=" + ReadEndpoints.JOURNAL_MAX,
+                        null,
+                        PEER_TIMEOUT);
+        try {
+            return reply instanceof Reply.Answered(int status, _, String text) && status == 200
+                    ? Optional.of(JournalRecord.parse(name, text))
+                    : Optional.empty();
+        } catch (JsonException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static Map<String, @Nullable Object> change(LeaderChanges.Change change) {
+        JournalSummary summary = change.summary();
+        List<JournalRecord> steps = new ArrayList<>(change.steps());
+        if (steps.size() > STEPS_MAX) {
+            steps.subList(STEPS_MAX / 2, steps.size() - STEPS_MAX / 2).clear();
+        }
+        Map<String, @Nullable Object> out = new LinkedHashMap<>();
+        out.put("from", summary.former());
+        out.put("to", change.leader());
+        out.put("at", summary.since() == null ? null : Timestamps.iso(summary.since()));
+        out.put("kind", summary.kind().code());
+        out.put("reason", summary.reason());
+        out.put(
+                "timeline_switch",
+                change.timelineSwitch() == null ? null : timelineSwitch(change.timelineSwitch()));
+        out.put("steps", steps.stream().map(LeaderChangesEndpoint::step).toList());
+        return out;
+    }
+
+    private static Map<String, Object> timelineSwitch(TimelineHistory.Switch line) {
+        Map<String, Object> out = new LinkedHashMap<>();
+        out.put("timeline", line.parent().value());
+        out.put("lsn", line.at().toString());
+        out.put("reason", line.reason());
+        return out;
+    }
+
+    private static Map<String, Object> step(JournalRecord record) {
+        Map<String, Object> out = new LinkedHashMap<>();
+        out.put("at", Timestamps.iso(record.at()));
+        out.put("member", record.member());
+        out.put("rule", record.rule());
+        out.put("decision", record.decision());
+        out.put("because", record.because());
+        out.put("outcome", record.outcome());
+        return out;
+    }
+}
