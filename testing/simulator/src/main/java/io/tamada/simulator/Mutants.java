@@ -93,6 +93,12 @@ public final class Mutants {
                             "hand-promotion-skips-archive",
                             "no invariant covers a promotion by hand; ArchiveTest catches it"),
                     Map.entry(
+                            "promotion-skips-archive",
+                            "it needs a standby that still restores WAL when it is elected; ArchiveTest catches it"),
+                    Map.entry(
+                            "abandoned-wal-is-delivered",
+                            "it needs a former primary that rejoins within the first segment; ArchiveTest catches it"),
+                    Map.entry(
                             "resent-segment-is-left",
                             "it needs a loss just after a promotion; SweepTest catches it"),
                     Map.entry(
