@@ -324,6 +324,37 @@ class ArchitectureTest {
         }
     }
 
+    /// A bootstrap, a clone and a rewind prepare the files of a copy before its first start.
+    @Test
+    void onlyTheConfigurationWritesTheServersFiles() {
+        String root = "io.tamada.pg.";
+        Pattern writing =
+                Pattern.compile(
+                        "(ConfigFiles|AutoConf)\\.(write|append|mark|save|restore|remove).*");
+        Set<String> forCopies =
+                Set.of(
+                        "writeInitialRules",
+                        "appendHba",
+                        "restoreBackups",
+                        "markStandby",
+                        "writeRecoveryMarks");
+        Set<String> copiers = Set.of(root + "bootstrap", root + "rewind", root + "data");
+        assertThat(
+                        accessesInProduct(access -> {
+                            String from = access.getOriginOwner().getPackageName();
+                            return writing.matcher(
+                                                    access.getTargetOwner().getSimpleName()
+                                                            + "."
+                                                            + access.getName())
+                                            .matches()
+                                    && !Set.of(root + "config", root + "config.file").contains(from)
+                                    && !(copiers.contains(from)
+                                            && forCopies.contains(access.getName()));
+                        }))
+                .as("ask Configuration")
+                .isEmpty();
+    }
+
     @Test
     void theIdentityInACertificateIsIndependentOfTls() {
         noClasses()

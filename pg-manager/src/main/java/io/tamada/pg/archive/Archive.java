@@ -181,11 +181,18 @@ public final class Archive implements AutoCloseable {
         delivery.handedOver();
     }
 
+    /// Ensures that the next start is as a standby.
+    @FunctionalInterface
+    public interface StandbyMark {
+        void write() throws IOException, InterruptedException;
+    }
+
     /// Archives all WAL of the stopped server, up to its shutdown checkpoint.
     ///
     /// @return null on success or if archiving is off, otherwise the reason
-    public @Nullable String deliverShutdownCheckpoint() throws IOException, InterruptedException {
-        return commands.archiveShutdownCheckpoint(control);
+    public @Nullable String deliverShutdownCheckpoint(StandbyMark mark)
+            throws IOException, InterruptedException {
+        return commands.archiveShutdownCheckpoint(control, mark);
     }
 
     /// Runs a task while nothing is delivered in the background.

@@ -65,7 +65,7 @@ final class ArchiveCommands {
     /// promoted without it.
     ///
     /// @return null on success or if archiving is off, otherwise the reason
-    @Nullable String archiveShutdownCheckpoint(ControlFile controlFile)
+    @Nullable String archiveShutdownCheckpoint(ControlFile controlFile, Archive.StandbyMark mark)
             throws IOException, InterruptedException {
         if (!isOn()) {
             return null;
@@ -83,7 +83,7 @@ final class ArchiveCommands {
             return "PostgreSQL did not write a shutdown checkpoint";
         }
         // The segment must never be continued on this timeline.
-        files.markStandby(programs.version());
+        mark.write();
         WalQueue wal = new WalQueue(data.walDirectory());
         for (String name :
                 Stream.concat(wal.waiting().stream(), Stream.of(segment)).distinct().toList()) {

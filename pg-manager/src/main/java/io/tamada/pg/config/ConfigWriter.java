@@ -116,6 +116,10 @@ final class ConfigWriter {
         files.writeRecoveryMarks(recovery, standby, version);
     }
 
+    void markStandby(PgVersion version) throws IOException {
+        files.markStandby(version);
+    }
+
     /// The WAL receiver reads the password file only when it connects, so a cleaner of temporary
     /// files may take it for unused.
     void restorePasswordFile() {

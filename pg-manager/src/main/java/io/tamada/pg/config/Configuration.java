@@ -239,6 +239,11 @@ public final class Configuration implements AutoCloseable {
         writer.saveBackups();
     }
 
+    /// Ensures that the stopped server's next start, by any tool, is as a standby.
+    public void markStandby() throws IOException, InterruptedException {
+        writer.markStandby(programs.version());
+    }
+
     /// Removes the recovery settings of a custom bootstrap method.
     public void becomeOrdinary() throws InterruptedException {
         try {

@@ -58,7 +58,7 @@ public final class Stops {
         progress.detail("archiving the shutdown checkpoint");
         String problem;
         try {
-            problem = archive.deliverShutdownCheckpoint();
+            problem = archive.deliverShutdownCheckpoint(configuration::markStandby);
         } catch (IOException e) {
             problem = e.toString();
         }
