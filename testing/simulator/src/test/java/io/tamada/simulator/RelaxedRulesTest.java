@@ -285,6 +285,7 @@ class RelaxedRulesTest {
         Scenario s = strict(variant);
         s.writeEvery(Duration.ofMillis(50));
         s.awaitDecision("a", Rule.PUBLISH_STATUS);
+        s.pass(Duration.ofMillis(200));
         s.awaitSamePosition("a", "b");
         s.happens(new Fault.StallWal("b"));
         s.pass(Duration.ofMillis(500));
