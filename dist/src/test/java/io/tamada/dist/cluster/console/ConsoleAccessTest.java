@@ -65,7 +65,7 @@ class ConsoleAccessTest {
             Member leader = secure.awaitPrimary();
             browser.open(leader.rest().uri("/console"));
             assertThat(browser.run("return location.protocol")).isEqualTo("https:");
-            page.awaitText("#summary", leader + " is the leader");
+            page.awaitSummary("good", leader + " is the leader");
             restart(secure.standbys().getFirst(), true);
         }
     }
