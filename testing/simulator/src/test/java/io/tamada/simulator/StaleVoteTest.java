@@ -62,7 +62,8 @@ class StaleVoteTest {
 
     @Test
     void aWinnerThatFrozeAsItPromotedDoesNotVoteWithItsOldPosition() {
-        Scenario s = cluster(Map.of("c", new Tags(Map.of("replicatefrom", "b"))));
+        Tags preferred = new Tags(Map.of("failover_priority", 2));
+        Scenario s = cluster(Map.of("b", preferred, "c", new Tags(Map.of("replicatefrom", "b"))));
         s.happens(new Fault.PowerOff("a"));
         s.awaitDecision("b", Rule.KEEPS_LEASE_DURING_TASK);
         s.pass(Duration.ofMillis(40));
