@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The known etcd servers, whether they use TLS, and which one is tried first.
 final class Servers {
     private final HostAddresses addresses;
-    private final ClusterIdentity identity;
+    private final ClusterChoice cluster;
     private final ServerOrder<Endpoint> order = new ServerOrder<>();
     private List<Endpoint> configured;
     private List<Endpoint> learned = List.of();
@@ -24,7 +24,7 @@ final class Servers {
 
     Servers(List<Endpoint> configured, boolean encrypted, TimeSource time) {
         this.addresses = new HostAddresses(time);
-        this.identity = new ClusterIdentity();
+        this.cluster = new ClusterChoice(time);
         this.configured = List.copyOf(configured);
         this.encrypted = encrypted;
     }
@@ -33,7 +33,7 @@ final class Servers {
     /// Those of another cluster come last.
     synchronized List<Endpoint> inOrder() {
         return order.sort(expanded(names())).stream()
-                .sorted(Comparator.comparing(identity::isForeign))
+                .sorted(Comparator.comparing(cluster::isForeign))
                 .toList();
     }
 
@@ -100,7 +100,7 @@ final class Servers {
             }
             configured = changed.endpoints();
         }
-        identity.forgetForeign();
+        cluster.forgetForeign();
     }
 
     /// Adds the servers from etcd's member list to the configured ones.
@@ -110,7 +110,7 @@ final class Servers {
 
     /// Whether a server must show its cluster ID before it gets a request.
     synchronized boolean isDoubted(Endpoint server) {
-        return identity.isDoubted(server);
+        return cluster.isDoubted(server);
     }
 
     /// Returns the configured servers that are neither identified nor in the member list.
@@ -125,10 +125,10 @@ final class Servers {
     /// @param id 0 if it has none
     /// @return why the server must not be used; null if it may be
     synchronized @Nullable String objection(Endpoint server, long id) {
-        return identity.objection(server, id, inOrder(), learned);
+        return cluster.objection(server, id, inOrder(), learned);
     }
 
     synchronized List<Problem> problems() {
-        return identity.problems(expanded(names()));
+        return cluster.problems(expanded(names()));
     }
 }

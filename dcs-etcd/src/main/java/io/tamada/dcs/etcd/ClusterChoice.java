@@ -1,8 +1,10 @@
 package io.tamada.dcs.etcd;
 
+import java.time.Duration;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.ha.time.Deadline;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
-import java.net.Inet6Address;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -10,20 +12,31 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a client with the etcd cluster that responded first. Two members that use different
-/// clusters would both lead.
+/// Chooses the etcd cluster to use if the servers belong to several. A client that alternated
+/// between two would take each lost connection for a lost lease.
 ///
-/// A rebuilt or restored cluster has a new ID too. It is accepted when it responds in the place of
-/// most servers of the known one, which then has no quorum. Silence alone may be a partition. Not
-/// thread-safe.
-final class ClusterIdentity {
+/// The cluster ID does not show which keys are current: a restore changes it, and
+/// `--force-new-cluster` does not. The members find that out from each other. Not thread-safe.
+final class ClusterChoice {
+
     static final AlarmCode FOREIGN = AlarmCode.warning("dcs_foreign_server");
 
-    private static final System.Logger LOG = System.getLogger(ClusterIdentity.class.getName());
+    /// How long a server that has replaced one of the cluster's must be the only one to respond.
+    static final Duration SILENCE = Duration.ofSeconds(10);
 
+    private static final System.Logger LOG = System.getLogger(ClusterChoice.class.getName());
+
+    private final TimeSource time;
     private final Set<Endpoint> own = new HashSet<>();
     private final Map<Endpoint, Long> foreign = new HashMap<>();
     private long known;
+
+    /// Runs from the first foreign response since the last one of the known cluster.
+    private @Nullable Deadline silence;
+
+    ClusterChoice(TimeSource time) {
+        this.time = time;
+    }
 
     boolean isForeign(Endpoint server) {
         return foreign.containsKey(server);
@@ -57,6 +70,7 @@ final class ClusterIdentity {
             foreign.values().removeIf(other -> other == id);
         }
         known = id;
+        silence = null;
 
         own.add(server);
         own.retainAll(all);
@@ -64,34 +78,18 @@ final class ClusterIdentity {
         return null;
     }
 
+    /// Most servers decide. Fewer do only in the place of the known ones, and if those are gone.
     private boolean hasReplacedKnown(
             Endpoint server, long id, List<Endpoint> all, List<Endpoint> members) {
-        // The advertised name of a single server is often of no use to its clients.
-        if (members.size() == 1 && hasTakenPlace(server, all)) {
-            return true;
+        if (silence == null) {
+            silence = Deadline.after(time, SILENCE);
         }
-        List<Endpoint> places =
-                all.stream()
-                        .filter(place -> members.isEmpty() || members.contains(place.name()))
-                        // A host with both kinds of address counts once.
-                        .filter(place -> place.address() == null || isIpv6(place) == isIpv6(server))
-                        .toList();
-        List<Endpoint> taken =
-                places.stream().filter(place -> foreign.getOrDefault(place, 0L) == id).toList();
-        return 2 * taken.size() > places.size()
-                && (!members.isEmpty()
-                        || taken.stream().anyMatch(place -> hasTakenPlace(place, all)));
-    }
-
-    private static boolean isIpv6(Endpoint server) {
-        return server.address() instanceof Inet6Address;
-    }
-
-    /// Whether the known cluster was at this address, or DNS has moved away from all that it had.
-    private boolean hasTakenPlace(Endpoint server, List<Endpoint> all) {
-        return own.contains(server)
-                || (own.stream().noneMatch(all::contains)
-                        && own.stream().map(Endpoint::name).anyMatch(server.name()::equals));
+        long agreeing = all.stream().filter(other -> foreign.getOrDefault(other, 0L) == id).count();
+        boolean inPlace =
+                own.contains(server)
+                        || members.contains(server.name())
+                        || own.stream().noneMatch(all::contains);
+        return 2 * agreeing > all.size() || (inPlace && silence.hasPassed());
     }
 
     private String describe(Endpoint server) {
@@ -105,7 +103,7 @@ final class ClusterIdentity {
                 .map(server ->
                         FOREIGN.problem(
                                 describe(server) + ", and is not used",
-                                "repair that server or remove its address, then reload the agent; if etcd was rebuilt, restart all agents"))
+                                "make that server join the cluster, or remove its address and reload the agent"))
                 .toList();
     }
 }
