@@ -6,6 +6,7 @@ import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.runtime.Engine;
@@ -168,6 +169,15 @@ public final class HaAgent implements HaNode, AutoCloseable {
     @Override
     public List<RecordedDecision> recorded(int most) {
         return engine.recorded(most);
+    }
+
+    /// For the REST API.
+    ///
+    /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
+    @Override
+    public ClusterRecord clusterRecord() {
+        return engine.clusterRecord();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.runtime.EngineContext;
 import io.tamada.ha.runtime.WakeUpQueue;
 import io.tamada.ha.time.SystemTime;
@@ -41,6 +42,7 @@ public final class HaAgentBuilder {
     private Function<Observation, Step> policy = new HaPolicy()::decide;
     private ConfigDocument config = ConfigDocument.EMPTY;
     private JournalSink journal = JournalSink.NONE;
+    private RecordStorage records = RecordStorage.NONE;
     private String software = "tamada";
     private final List<Supplier<List<Problem>>> problems = new ArrayList<>();
 
@@ -126,6 +128,15 @@ public final class HaAgentBuilder {
         return this;
     }
 
+    /// Sets where the member keeps what it knows of the cluster. Default: in memory.
+    ///
+    /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
+    public HaAgentBuilder records(RecordStorage value) {
+        records = value;
+        return this;
+    }
+
     /// Sets the software name and version published in the member key, for example `shop 1.2.0`.
     public HaAgentBuilder software(String value) {
         software = value;
@@ -176,6 +187,7 @@ public final class HaAgentBuilder {
                         policy,
                         journal,
                         config,
+                        records,
                         () -> sources.stream().flatMap(source -> source.get().stream()).toList());
         return new HaAgent(context, me, software);
     }

@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.TimeSource;
@@ -58,6 +59,14 @@ public interface HaNode {
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     default List<RecordedDecision> recorded(int most) {
         return List.of();
+    }
+
+    /// Returns what this member knows of the cluster, for a peer that doubts its DCS.
+    ///
+    /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
+    default ClusterRecord clusterRecord() {
+        return ClusterRecord.NONE;
     }
 
     /// Sends events to a listener until the subscription is closed.

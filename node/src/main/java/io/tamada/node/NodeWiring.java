@@ -102,6 +102,14 @@ final class NodeWiring {
         LiveSettings live = new LiveSettings(local);
         PostgresSettings first = live.postgres(ClusterSettings.of(local.firstDynamic()));
         DynamicCache cache = added(parts, new DynamicCache(first.dataDir()));
+        RecordFile record =
+                added(
+                        parts,
+                        new RecordFile(
+                                first.dataDir(),
+                                local.scope(),
+                                local.name(),
+                                first.hasUnfinishedBootstrap()));
         ConfigDocument dynamic =
                 cache.read()
                         .filter(_ -> !first.hasUnfinishedBootstrap())
@@ -175,6 +183,7 @@ final class NodeWiring {
                         .time(time)
                         .journal(journal)
                         .config(dynamic)
+                        .records(record)
                         .software("tamada " + ProductVersion.OWN)
                         .build();
         Reloaded everywhere =
@@ -224,6 +233,7 @@ final class NodeWiring {
             poolers.join(agent);
         }
         cache.follow(agent);
+        record.follow(agent);
         running.start(duplicate, parts);
         PlatformThreads.start("tamada-tidy", upgradable::tidy);
         return running;

@@ -4,6 +4,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.HttpPeerClient;
@@ -44,6 +45,12 @@ final class SwappablePeers implements PeerClient, MemberRelay {
     public Map<MemberName, PeerAnswer> ask(Collection<Peer> peers, Deadline by)
             throws InterruptedException {
         return client.ask(peers, by);
+    }
+
+    @Override
+    public Map<MemberName, ClusterRecord> records(Collection<Peer> peers, Deadline by)
+            throws InterruptedException {
+        return client.records(peers, by);
     }
 
     @Override

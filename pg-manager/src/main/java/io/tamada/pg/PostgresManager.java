@@ -5,6 +5,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SystemId;
@@ -27,8 +28,8 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.health.Probes;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.ServerRecord;
+import io.tamada.pg.rewind.StoppedWal;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.source.LastUpstream;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
@@ -59,7 +60,6 @@ public final class PostgresManager implements PostgresControl {
     private final TimeSource time;
     private final EffectiveSettings settings;
     private final Wiring parts;
-    private final LastUpstream lastUpstream = new LastUpstream();
     private final Job flushes;
 
     /// Null before the first look.
@@ -196,7 +196,6 @@ public final class PostgresManager implements PostgresControl {
             probed.accept(look.asked());
         }
         parts.memory.taskProblems.observe(seen);
-        lastUpstream.readOnce(parts.instance);
         parts.dataProbe.look(seen, parts.probes.history(seen));
         parts.replication.observe(look.asked(), bootstrapping);
         parts.archive.observe(look.asked(), seen, parts.dataProbe.facts().history());
@@ -235,7 +234,6 @@ public final class PostgresManager implements PostgresControl {
         return parts.dataProbe
                 .addTo(parts.probes.facts())
                 .slotRecord(parts.replication.slotRecord())
-                .lastUpstream(lastUpstream.current())
                 .hostFault(parts.memory.hostFaults.current(time.nanos()))
                 .build();
     }
@@ -353,8 +351,8 @@ public final class PostgresManager implements PostgresControl {
     }
 
     @Override
-    public boolean isInService(Upstream source, Deadline by) throws InterruptedException {
-        return LastUpstream.isInService(parts.instance, source, by);
+    public @Nullable Lsn endOfWal(Deadline by) throws InterruptedException {
+        return new StoppedWal(parts.control, parts.data).end(by);
     }
 
     @Override

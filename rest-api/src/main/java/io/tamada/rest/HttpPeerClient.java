@@ -5,10 +5,12 @@ import io.tamada.dcs.internal.UrlHost;
 import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.dcs.peer.MemberLogin;
 import io.tamada.dcs.peer.MemberLogin.Unidentified;
+import io.tamada.dcs.peer.RecordDocument;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.port.PlatformThreads;
@@ -33,6 +35,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -104,6 +107,24 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                 peer -> builder(peer.apiUrl() + "?" + ReadEndpoints.FRESH, null).GET(),
                 response -> PeerDocuments.answer(response.body()),
                 PeerAnswer.Silent::new);
+    }
+
+    /// For the HA engine.
+    ///
+    /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
+    @Override
+    public Map<MemberName, ClusterRecord> records(Collection<Peer> peers, Deadline by)
+            throws InterruptedException {
+        Map<MemberName, ClusterRecord> found = new LinkedHashMap<>();
+        all(
+                        peers,
+                        by,
+                        peer -> builder(peer.apiUrl() + "?" + RecordDocument.FIELD, null).GET(),
+                        response -> Optional.of(PeerDocuments.record(response.body())),
+                        _ -> Optional.<ClusterRecord>empty())
+                .forEach((name, record) -> record.ifPresent(r -> found.put(name, r)));
+        return found;
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.tamada.dcs.etcd;
 
-import java.time.Duration;
-import io.tamada.ha.time.TimeSource;
-import io.tamada.ha.time.Deadline;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.tamada.dcs.etcd;
 
-import io.tamada.testkit.internal.ManualTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.testkit.internal.ManualTime;
 import java.net.InetAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -34,7 +34,8 @@ public sealed interface Decision {
             case AskPeers _,
                     AskConsent _,
                     AskVotes _,
-                    AskUpstream _,
+                    AskRecords _,
+                    ReadWalEnd _,
                     AskPartners _,
                     AskSlots _,
                     Compare _,
@@ -82,8 +83,15 @@ public sealed interface Decision {
     /// Check whether the local data can follow a source.
     record Compare(Rule rule, Upstream source) implements Decision {}
 
-    /// Check whether the server that the data directory names still serves this cluster.
-    record AskUpstream(Rule rule, Upstream source) implements Decision {}
+    /// Request what these peers know of the cluster.
+    record AskRecords(Rule rule, Set<Peer> peers) implements Decision {
+        public AskRecords {
+            peers = Set.copyOf(peers);
+        }
+    }
+
+    /// Read where the WAL of the stopped primary ends.
+    record ReadWalEnd(Rule rule) implements Decision {}
 
     /// Find the servers of an embedded DCS that may run a member which has no key.
     record AskPartners(Rule rule) implements Decision {}

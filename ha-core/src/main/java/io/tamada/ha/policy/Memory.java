@@ -1,5 +1,6 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.policy.state.AgentState;
 import io.tamada.ha.policy.state.BootstrapState;
 import io.tamada.ha.policy.state.ClusterState;
@@ -55,6 +56,13 @@ public record Memory(
                     ReplicationState.NONE,
                     null,
                     UpgradeState.NONE);
+
+    /// Returns the memory of an agent that has just started, and has this record on its disk.
+    public static Memory starting(ClusterRecord record) {
+        Draft draft = new Draft(EMPTY);
+        draft.cluster = ClusterState.starting(record);
+        return draft.build();
+    }
 
     /// Returns a copy that causes the PostgreSQL configuration to be rewritten.
     public Memory withoutConfiguration() {

@@ -2,8 +2,15 @@ package io.tamada.ha.policy;
 
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.port.OrderResult;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The result of an earlier decision in the same HA cycle.
 public sealed interface Outcome {
@@ -22,8 +29,15 @@ public sealed interface Outcome {
     /// @param certain whether it is certain that no postmaster is running
     record OfFence(boolean certain) implements Outcome {}
 
-    /// Whether the last upstream still serves this cluster.
-    record OfUpstream(boolean inService) implements Outcome {}
+    /// The records of the peers that responded.
+    record OfRecords(Map<MemberName, ClusterRecord> records) implements Outcome {
+        public OfRecords {
+            records = Collections.unmodifiableMap(new TreeMap<>(records));
+        }
+    }
+
+    /// The end of the local WAL; null if it is unknown.
+    record OfWalEnd(@Nullable Lsn end) implements Outcome {}
 
     /// The servers of an embedded DCS that may run a member which has no key.
     record OfPartners(List<String> absent) implements Outcome {

@@ -41,10 +41,12 @@ public enum Rule {
             "released the leader key: the local system identifier does not match the cluster"),
     PRIMARY_FIRST(
             "the DCS has no initialize key and this member is a standby: start the agent on the primary first"),
-    ASK_UPSTREAM("the DCS shows no leader: checking whether the last upstream %s is in service"),
-    WAIT_FOR_UPSTREAM("the DCS shows no leader: waiting one ttl for the last upstream %s"),
-    LEADER_IN_OTHER_DCS(
-            "skipping the leader race: this DCS has never had a leader, but the cluster runs on at %s"),
+    ASK_RECORDS("the DCS may be outdated: asking what %s know of the cluster"),
+    ASK_MEMBERS("the DCS is older than what this member knows: requesting the status of %s"),
+    REPLACE_OLD_CONFIG("the DCS has gone back to an earlier configuration: writing the latest one"),
+    READ_WAL_END("checking that the data has all WAL that it is known to have written"),
+    MEMBERS_IN_OTHER_DCS("skipping the leader race: this DCS is outdated, and %s may use another"),
+    LEADER_IN_OTHER_DCS("skipping the leader race: this DCS is outdated, and %s leads in another"),
     DELETE_LEFTOVER_KEY("deleting the key /%s of a previous cluster with this name"),
     CLAIM_CLUSTER("writing the system identifier %s to the initialize key"),
 
@@ -154,8 +156,9 @@ public enum Rule {
     WAIT_FOR_LIVE_PEERS("waiting for the WAL position of %s, which may be ahead"),
     WAIT_FOR_MEMBER_AHEAD(
             "not promoting yet, because more WAL than maximum_lag_on_failover would be lost: %s"),
+    WAIT_FOR_MEMBERS("waiting for %s to start, for up to one ttl: they may know a later leader"),
     DCS_OUTDATED(
-            "not promoting: the DCS is older than the data, and %s may have commits that this member lacks; start them, or accept the data loss with tamadactl failover"),
+            "not promoting: the DCS is older than the data, and %s may have commits that this member lacks; start them, or give up what they have beyond %s with tamadactl failover"),
     TWO_BRANCHES(
             "not promoting: this member and %s are on different branches, and both may have acknowledged commits"),
     WIN_RACE("acquiring the leader lease as the healthiest member"),

@@ -5,9 +5,11 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,23 @@ public interface PeerClient extends AutoCloseable {
     /// Requests the status of the peers. Returns one result per peer by the deadline.
     Map<MemberName, PeerAnswer> ask(Collection<Peer> peers, Deadline by)
             throws InterruptedException;
+
+    /// Requests what the peers know of the cluster. Returns by the deadline, without those that did
+    /// not respond. Patroni and earlier releases respond with an empty record.
+    ///
+    /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
+    default Map<MemberName, ClusterRecord> records(Collection<Peer> peers, Deadline by)
+            throws InterruptedException {
+        Map<MemberName, ClusterRecord> found = new HashMap<>();
+        ask(peers, by)
+                .forEach((name, answer) -> {
+                    if (answer instanceof PeerAnswer.Answered) {
+                        found.put(name, ClusterRecord.NONE);
+                    }
+                });
+        return found;
+    }
 
     /// Requests failsafe consent to remain primary while the DCS is unreachable.
     Map<MemberName, Consent> failsafe(FailsafePing ping, Collection<Peer> peers, Deadline by)

@@ -3,6 +3,7 @@ package io.tamada.ha.port;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
@@ -92,12 +93,12 @@ public interface PostgresControl extends AutoCloseable {
     /// confirmed. Returns immediately.
     default void caughtUp() {}
 
-    /// Asks the [last upstream][PostgresFacts#lastUpstream] whether it still serves this cluster,
-    /// as its primary or as a standby that receives WAL. Returns by the deadline.
+    /// Reads where the last complete WAL record of a stopped primary ends, and changes nothing.
+    /// Returns by the deadline. Without it, data from a disk snapshot may be taken for current.
     ///
-    /// @return also true if a server responds there, but does not say
-    default boolean isInService(Upstream source, Deadline by) throws InterruptedException {
-        return false;
+    /// @return null if that is unknown
+    default @Nullable Lsn endOfWal(Deadline by) throws InterruptedException {
+        return null;
     }
 
     /// Checks whether [PostgresTask.CopyLogicalSlots] could succeed, and changes nothing. Returns

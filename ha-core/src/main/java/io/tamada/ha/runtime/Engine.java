@@ -9,6 +9,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.policy.questions.WriteAuthority;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient.Candidacy;
@@ -427,6 +428,10 @@ public final class Engine {
 
     public List<RecordedDecision> recorded(int most) {
         return journal.recorded(most);
+    }
+
+    public ClusterRecord clusterRecord() {
+        return observer.record();
     }
 
     public Subscription listen(HaListener listener) {

@@ -13,6 +13,7 @@ import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.time.TimeSource;
 import java.util.List;
 import java.util.function.Function;
@@ -39,4 +40,5 @@ public record EngineContext(
         Function<Observation, Step> policy,
         JournalSink journal,
         ConfigDocument ownConfig,
+        RecordStorage records,
         Supplier<List<Problem>> problems) {}

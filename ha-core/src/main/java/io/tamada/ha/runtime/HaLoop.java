@@ -38,7 +38,7 @@ final class HaLoop {
     private final DecisionLog log;
     private final ElectionRehearsal rehearsal = new ElectionRehearsal();
 
-    private Memory memory = Memory.EMPTY;
+    private Memory memory;
     private long nextCycleNanos;
     private volatile boolean reconfigure;
 
@@ -54,6 +54,7 @@ final class HaLoop {
         this.log = log;
         this.context = context;
         this.observer = observer;
+        this.memory = Memory.starting(observer.record());
         this.executor = new DecisionExecutor(context, observer, tasks, requests, voteState);
         this.tasks = tasks;
         this.requests = requests;
@@ -126,7 +127,8 @@ final class HaLoop {
                 case Decision.AskPeers _,
                         Decision.AskConsent _,
                         Decision.AskVotes _,
-                        Decision.AskUpstream _,
+                        Decision.AskRecords _,
+                        Decision.ReadWalEnd _,
                         Decision.AskPartners _,
                         Decision.AskSlots _,
                         Decision.Compare _,
@@ -155,7 +157,7 @@ final class HaLoop {
         statusPublisher.showChange(seen, step);
         if (step.decision() instanceof Decision.AskPeers
                 || step.decision() instanceof Decision.AskVotes
-                || step.decision() instanceof Decision.AskUpstream
+                || step.decision() instanceof Decision.AskRecords
                 || step.decision() instanceof Decision.AskSlots
                 || step.decision() instanceof Decision.Compare) {
             statusPublisher.beforeWait(seen);

@@ -9,6 +9,7 @@ import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.TimelineOrigin;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
@@ -54,6 +55,7 @@ final class Observer {
     private volatile LeaseState leaseState = LeaseState.NONE;
     private final RenewalTiming renewals = new RenewalTiming();
 
+    private volatile ClusterRecord record;
     private ConfigDocument ownConfig;
     private volatile ClusterSettings settings;
     private StoreAnswer store = new StoreAnswer.Silent("not read yet");
@@ -76,6 +78,7 @@ final class Observer {
         this.voteState = voteState;
         this.upgrades = new UpgradeObserver(context);
         this.deadlines = new Deadlines(context.time(), this::expiryNanos, context.watchdog());
+        this.record = context.records().read();
         this.ownConfig = context.ownConfig();
         this.settings = ClusterSettings.of(ownConfig);
     }
@@ -133,7 +136,9 @@ final class Observer {
         context.peers().expectCluster(context.scope(), view);
         lastViewNanos = asked;
         lastViewWall = context.time().wall();
-        if (view.config() != null && !view.config().value().equals(ownConfig)) {
+        if (view.config() != null
+                && !view.config().value().equals(ownConfig)
+                && !record.supersedesConfig(view, ownConfig)) {
             ownConfig = view.config().value();
             settings = ClusterSettings.of(ownConfig);
             context.keeper().useTtl(settings.timings().ttl());
@@ -231,9 +236,16 @@ final class Observer {
     /// Copies the parts of the policy's memory that other threads need.
     void remember(Memory memory) {
         leaseState = memory.lease();
+        record = memory.cluster().record();
+        context.records().keep(record);
         SteppingDown down = memory.steppingDown();
         givesUp = down != null && down.why() == SteppingDown.Why.FAILED_POSTGRES;
         renewals.record(memory.cluster().heartbeat());
+    }
+
+    /// Returns what this member knows of the cluster. Thread-safe.
+    ClusterRecord record() {
+        return record;
     }
 
     /// Whether this leader is stepping down after a failure. Thread-safe.

@@ -9,10 +9,9 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PromotionObstacle;
-import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.state.DcsMemory;
+import io.tamada.ha.model.internal.ClusterRecord;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -146,7 +145,7 @@ class AcknowledgedWalRulesTest {
 
         Given restored = acknowledged(race(1200), 1000).sync("b", "a", 0).failoverTo("a");
         restored.remember(m -> {
-            m.dcs = new DcsMemory(Lsn.of(5000), SyncState.EMPTY, 1, null);
+            m.record = ClusterRecord.of(given().optime(5000).view);
             m.lastHealthy = given().optime(5000).view;
         });
         assertThat(losslessEndsAfter(restored)).as("the DCS has gone back").isEmpty();

@@ -46,6 +46,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.model.WalShortage;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.model.internal.Sites;
 import io.tamada.ha.policy.questions.standby.Upstreams;
@@ -146,6 +147,8 @@ final class Given {
         postgres = streaming(1, 1000, Upstreams.ofMember(view.member(B)));
         Remembered draft = new Remembered(Memory.EMPTY);
         draft.lastHealthy = view;
+        // It follows the leader until the test begins, however much later that is.
+        draft.leaderSeenNanos = Long.MAX_VALUE / 2;
         draft.firstTurnNanos = 0L;
         draft.rewind = new RewindState.NotNeeded();
         memory = draft.build();
@@ -624,6 +627,11 @@ final class Given {
         return this;
     }
 
+    Given silent(String name) {
+        peers.remove(MemberName.of(name));
+        return this;
+    }
+
     Given peerWithoutData(String name) {
         peers.put(MemberName.of(name), new PeerAnswer.Silent("no data", true));
         return this;
@@ -726,7 +734,6 @@ final class Given {
                         .slotRecord(slotRecord)
                         .refusesQueries(refusesQueries)
                         .restores(restores)
-                        .lastUpstream(lastUpstream)
                         .build(),
                 new UpgradeView(UpgradeCodec.decode(view), view.systemId(), local, orphaned, step),
                 Sites.of(view, A),
@@ -745,14 +752,14 @@ final class Given {
     boolean recoveryConflict;
     Duration watchdogMargin = Duration.ZERO;
     boolean copied;
-    boolean upstreamInService;
+    final Map<MemberName, ClusterRecord> records = new HashMap<>();
+    @Nullable Lsn walEnd;
     boolean refusesQueries;
     boolean restores;
     List<String> absentPartners = List.of();
     @Nullable Lsn redo;
     @Nullable WalShortage walShortage;
     @Nullable SlotRecord slotRecord;
-    @Nullable Upstream lastUpstream;
     private UpgradeView.@Nullable Run step;
 
     Given upgrade(UpgradeRecord record) {
@@ -787,6 +794,16 @@ final class Given {
     Given origin(String promotion, boolean authorized) {
         origin = new TimelineOrigin(Lineage.parse(promotion).promotions().getLast(), authorized);
         return this;
+    }
+
+    /// The agent has just started, with this record on its disk.
+    Given started(ClusterRecord record) {
+        return remember(m -> {
+            m.record = record;
+            m.lastHealthy = null;
+            m.leaderSeenNanos = null;
+            m.firstTurnNanos = now;
+        });
     }
 
     private boolean configMissing;
@@ -885,7 +902,8 @@ final class Given {
             case Decision.AskSlots _ ->
                     new Outcome.OfOrder(orders.getOrDefault(decision.rule(), OrderResult.DONE));
             case Decision.AskPartners _ -> new Outcome.OfPartners(absentPartners);
-            case Decision.AskUpstream _ -> new Outcome.OfUpstream(upstreamInService);
+            case Decision.AskRecords _ -> new Outcome.OfRecords(records);
+            case Decision.ReadWalEnd _ -> new Outcome.OfWalEnd(walEnd);
             case Decision.Operate(Rule rule, var order) -> {
                 OrderResult result = orders.getOrDefault(rule, OrderResult.DONE);
                 if (result instanceof OrderResult.Done

@@ -126,7 +126,7 @@ class RecoveryRulesTest {
                 crashedLeader()
                         .ended(new StartPrimary(START), new TaskResult.Failed("no space", true))
                         .turn();
-        turn.goes(Rule.RELEASE_CANNOT_START, Rule.RECOVER_IN_SINGLE_USER_MODE);
+        turn.goes(Rule.RELEASE_CANNOT_START, Rule.READ_WAL_END, Rule.RECOVER_IN_SINGLE_USER_MODE);
         assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
     }
 

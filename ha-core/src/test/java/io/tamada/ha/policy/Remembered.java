@@ -5,10 +5,10 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.ScheduledRestart;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.policy.state.AgentState;
 import io.tamada.ha.policy.state.BootstrapState;
 import io.tamada.ha.policy.state.ClusterState;
-import io.tamada.ha.policy.state.DcsMemory;
 import io.tamada.ha.policy.state.ElectionState;
 import io.tamada.ha.policy.state.FailsafeListState;
 import io.tamada.ha.policy.state.LeaderState;
@@ -40,7 +40,8 @@ final class Remembered {
     @Nullable ScheduledRestart scheduledRestart;
     @Nullable Long syncDutyReleasedAtNanos;
     @Nullable ClusterView lastHealthy;
-    DcsMemory dcs;
+    ClusterRecord record;
+    @Nullable Long leaderSeenNanos;
     BootstrapState.Phase bootstrap;
     boolean recovering;
     @Nullable Long startFailedNanos;
@@ -78,7 +79,8 @@ final class Remembered {
         scheduledRestart = from.requests().scheduledRestart();
         syncDutyReleasedAtNanos = from.requests().syncDutyReleasedAtNanos();
         lastHealthy = from.cluster().lastHealthy();
-        dcs = from.cluster().dcs();
+        record = from.cluster().record();
+        leaderSeenNanos = from.cluster().leaderSeenNanos();
         bootstrap = from.bootstrap().phase();
         recovering = from.start().recovering();
         startFailedNanos = from.start().failedNanos();
@@ -122,10 +124,11 @@ final class Remembered {
                         from.requests().restartTurn()),
                 new ClusterState(
                         lastHealthy,
-                        dcs,
+                        record,
                         from.cluster().heartbeat(),
                         from.cluster().leaderProbe(),
-                        from.cluster().upstreamServedNanos()),
+                        leaderSeenNanos,
+                        from.cluster().askedNanos()),
                 new BootstrapState(
                         bootstrap, from.bootstrap().idleClaim(), from.bootstrap().founders()),
                 new StartState(

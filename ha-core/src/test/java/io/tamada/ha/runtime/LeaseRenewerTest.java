@@ -17,6 +17,7 @@ import io.tamada.ha.policy.state.LeaseState;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -157,6 +158,7 @@ class LeaseRenewerTest {
                 new HaPolicy()::decide,
                 JournalSink.NONE,
                 ConfigDocument.EMPTY,
+                RecordStorage.NONE,
                 List::of);
     }
 

@@ -12,6 +12,7 @@ import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +62,7 @@ final class StubContext {
                 policy,
                 JournalSink.NONE,
                 ConfigDocument.EMPTY,
+                RecordStorage.NONE,
                 List::of);
     }
 }

@@ -80,12 +80,18 @@ public enum SideFile {
             "SlotRecordFile",
             new Fates(COPIED, COPIED, COPIED, KEPT),
             "The [replication slots](replication.md#replication-slots) that the agent may drop, and the logical ones that have existed. After a restore, a permanent logical slot that it lists is [lost](replication.md#lost-logical-slots), because a backup has no slots."),
+    CLUSTER_RECORD(
+            INSIDE,
+            "tamada.cluster",
+            "RecordFile",
+            new Fates(COPIED, COPIED, COPIED, REMOVED),
+            "What the member [knows of the cluster](internals/election.md#a-dcs-or-a-disk-that-went-back-in-time). It is ignored under another scope or name."),
     LAST_UPSTREAM(
             INSIDE,
             "tamada.upstream",
-            "LastUpstream",
-            new Fates(COPIED, COPIED, COPIED, KEPT),
-            "A standby's upstream at the last start of its agent. It is ignored under another scope or name."),
+            "RecordFile",
+            new Fates(COPIED, COPIED, COPIED, REMOVED),
+            "Left by release 0.6.0, and not used."),
     RESTORE_SCRIPT(
             INSIDE,
             "tamada.restore",

@@ -2,13 +2,15 @@ package io.tamada.pg.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import java.nio.file.Files;
-import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,11 +27,6 @@ class DataOriginsTest extends ServerFixture {
 
     private static void startAlone(TestServer server) {
         server.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
-    }
-
-    private static boolean upstreamServes(TestServer server) throws InterruptedException {
-        Upstream source = Objects.requireNonNull(afterRestart(server).lastUpstream());
-        return server.manager.isInService(source, server.soon());
     }
 
     @Test
@@ -61,45 +58,16 @@ class DataOriginsTest extends ServerFixture {
     }
 
     @Test
-    void theUpstreamIsKnownAfterAStartWithoutOne() throws Exception {
+    void theEndOfACrashedPrimarysWalIsReadWithoutARecovery() throws Exception {
         TestServer primary = server("primary");
-        TestServer standby = server("standby");
-        primary.bootstrap(standby);
-        standby.succeed(FAST);
-        assertThat(upstreamServes(standby)).isTrue();
-        startAlone(standby);
-        assertThat(upstreamServes(standby)).isTrue();
+        primary.bootstrap();
+        primary.sql("CREATE TABLE public.t AS SELECT generate_series(1, 1000)");
+        Lsn flushed = ((LocalPostgres.Primary) primary.look()).position();
+        assertThat(primary.manager.fence(primary.soon())).isTrue();
 
-        primary.succeed(FAST);
+        Lsn end = Objects.requireNonNull(primary.manager.endOfWal(primary.soon()));
 
-        assertThat(upstreamServes(standby)).isFalse();
-    }
-
-    @Test
-    void aStandbyIsInServiceOnlyWhileItReceivesWal() throws Exception {
-        TestServer primary = server("primary");
-        TestServer relay = server("relay");
-        TestServer standby = server("standby");
-        primary.bootstrap(relay);
-        standby.cloneAndStart(relay);
-        assertThat(upstreamServes(standby)).isTrue();
-
-        relay.succeed(FAST);
-        startAlone(relay);
-
-        assertThat(upstreamServes(standby)).isFalse();
-    }
-
-    @Test
-    void aCopyUnderAnotherNameHasNoUpstream() {
-        TestServer primary = server("primary");
-        TestServer standby = server("standby");
-        primary.bootstrap(standby);
-        standby.succeed(FAST);
-        assertThat(afterRestart(standby).lastUpstream()).isNotNull();
-
-        TestServer copy = server("copy", Map.of("data_dir", standby.data().toString()));
-
-        assertThat(afterRestart(copy).lastUpstream()).isNull();
+        assertThat(end.minus(flushed)).isBetween(0L, 100_000L);
+        assertThat(primary.look().control().state()).isEqualTo(ControlData.State.IN_PRODUCTION);
     }
 }

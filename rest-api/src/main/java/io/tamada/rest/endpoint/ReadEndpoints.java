@@ -3,6 +3,7 @@ package io.tamada.rest.endpoint;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.peer.RecordDocument;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.JournalEntry;
@@ -136,6 +137,11 @@ public final class ReadEndpoints {
     /// Patroni members expect that without asking for it.
     Response status(Request request) throws InterruptedException {
         HaStatus status = node.status();
+        if (request.isAsked(RecordDocument.FIELD)) {
+            var document = document(status, node.time().nanos());
+            document.put(RecordDocument.FIELD, RecordDocument.of(node.clusterRecord()));
+            return Response.json(HealthCodes.YES, document);
+        }
         if (request.isAsked(FRESH)
                 || (status.postgres() instanceof LocalPostgres.Standby
                         && !request.isAsked("cached"))) {

@@ -144,6 +144,9 @@ public final class Routes implements AutoCloseable {
                         .query(
                                 "cached",
                                 "A standby responds with the result of its last HA cycle too.")
+                        .query(
+                                "record",
+                                "Adds the field `record`: what the member has stored about the cluster. Implies `cached`.")
                         .answers(
                                 200,
                                 "The status document; without `xlog` if a standby's current position is unknown."),

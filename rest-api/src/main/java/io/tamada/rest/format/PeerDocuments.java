@@ -2,9 +2,11 @@ package io.tamada.rest.format;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.peer.RecordDocument;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PeerClient.FailsafePing;
@@ -23,6 +25,11 @@ public final class PeerDocuments {
     /// Parses a status document, regardless of the HTTP status code.
     public static PeerAnswer answer(String body) {
         return MemberReport.parse(body).answer();
+    }
+
+    /// Returns the record in a status document; an empty one if it has none.
+    public static ClusterRecord record(String body) {
+        return RecordDocument.parse(MemberReport.parse(body).document().get(RecordDocument.FIELD));
     }
 
     /// The body of `POST /failsafe`.

@@ -16,6 +16,7 @@ import io.tamada.simulator.fault.Supervisor;
 import io.tamada.simulator.world.AgentProcess;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresPort;
+import io.tamada.simulator.world.RecordDisk;
 import io.tamada.simulator.world.SimPeers;
 import io.tamada.simulator.world.StoreClient;
 import io.tamada.simulator.world.UpgradePort;
@@ -147,7 +148,8 @@ public final class Agents implements Supervisor {
                 .threads(process)
                 .mailboxes(() -> new SimMailbox(world.scheduler(), machine.clock()))
                 .policy(observed(machine, told(machine, variant.policy())))
-                .config(setup.config())
+                .config(new RecordDisk(machine).config(setup.config()))
+                .records(variant.records(new RecordDisk(machine)))
                 .build();
     }
 
@@ -155,6 +157,7 @@ public final class Agents implements Supervisor {
             Machine machine, Function<Observation, Step> policy) {
         return seen -> {
             Step step = policy.apply(seen);
+            new RecordDisk(machine).keepConfig(seen.ownConfig());
             world.decided(machine, seen, step.decision());
             listener.accept(machine, step.decision());
             return step;

@@ -1,5 +1,6 @@
 package io.tamada.simulator;
 
+import io.tamada.ha.model.MemberName;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.fault.FaultPlan;
@@ -66,7 +67,8 @@ final class Epilogue {
                 this::repairByHandDuringAPause,
                 this::promoteAStandbyByHand,
                 this::oneOperatorError,
-                this::loseTwoLeadersInARow);
+                this::loseTwoLeadersInARow,
+                this::goBackInTime);
     }
 
     /// Some clusters run the remaining steps without one member, which may have been the leader.
@@ -326,6 +328,70 @@ final class Epilogue {
             faults.schedule(FaultPlan.restartOfAll(members, ttl, random()));
             pass(4 * ttl);
         }
+    }
+
+    /// A DCS or a disk goes back in time, in a cluster whose members all stream.
+    private void goBackInTime() {
+        Machine leader = await(m -> m.postgres().isWritable() && allOthersStream());
+        if (leader == null || world.machinesInService().size() < 2) {
+            return;
+        }
+        switch (random().nextInt(3)) {
+            case 0 -> restoreTheStoreAfterAPowerLoss();
+            case 1 -> returnWithAnotherStore(leader);
+            default -> rollBackTheLeader(leader);
+        }
+    }
+
+    private boolean allOthersStream() {
+        List<Machine> all = world.machinesInService();
+        return all.stream().filter(m -> m.postgres().isStreaming()).count() == all.size() - 1;
+    }
+
+    /// The backup names a synchronous standby that has been stopped since.
+    private void restoreTheStoreAfterAPowerLoss() {
+        begin(new Fault.BackUpStore(), 0, 0);
+        long dark = 2 * ttl + 10 * SECOND;
+        List<String> stopped =
+                judgement.view().sync().value().standbys().stream()
+                        .limit(1)
+                        .map(MemberName::value)
+                        .toList();
+        stopped.forEach(name -> begin(new Fault.PowerOff(name), SECOND, dark + 2 * ttl));
+        pass(dark);
+        members.stream()
+                .filter(name -> !stopped.contains(name))
+                .forEach(name ->
+                        begin(new Fault.PowerOff(name), 0, 2 * ttl + random().nextLong(ttl / 2)));
+        begin(new Fault.RestoreStore(), SECOND / 2, 0);
+        pass(5 * ttl);
+    }
+
+    /// The former leader comes back with an empty DCS while its successor serves.
+    private void returnWithAnotherStore(Machine old) {
+        Fault off = new Fault.PowerOff(old.name());
+        begin(off, 0, 5 * ttl);
+        if (await(m -> m != old && m.postgres().isWritable()) != null) {
+            begin(new Fault.OtherStore(old.name()), 0, 5 * ttl);
+            begin(off, SECOND, 0);
+            pass(5 * ttl + SECOND);
+        }
+    }
+
+    /// All hosts come back before or after the lease expires, the leader's with an older disk.
+    private void rollBackTheLeader(Machine leader) {
+        begin(new Fault.SnapshotDisk(leader.name()), 0, 0);
+        pass(ttl + random().nextLong(ttl));
+        // The standbys get all WAL, because nothing else will have it.
+        clients.pauseBetweenWrites(10 * ttl);
+        pass(ttl);
+        long dark = SECOND + random().nextLong(2 * ttl);
+        for (String name : members) {
+            boolean leads = name.equals(leader.name());
+            begin(leads ? new Fault.RollBackDisk(name) : new Fault.PowerOff(name), 0, dark);
+        }
+        clients.pauseBetweenWrites(pause);
+        pass(dark + 3 * ttl);
     }
 
     /// The backup predates a switchover, and the old leader has fallen behind since.

@@ -14,10 +14,13 @@ import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.WalSender;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.FailsafePromise;
+import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.policy.state.ClusterState;
 import io.tamada.ha.port.Divergence;
 import java.util.Collections;
 import java.util.List;
@@ -48,7 +51,62 @@ final class Lies {
         ClusterView view = viewOf(o);
         return view == null
                 ? o
-                : store(o, new StoreAnswer.Seen(change.apply(view.toBuilder()).build()));
+                : store(
+                        withoutRecord(o),
+                        new StoreAnswer.Seen(change.apply(view.toBuilder()).build()));
+    }
+
+    /// The member's record would expose a falsified view.
+    private static Observation withoutRecord(Observation o) {
+        Memory m = o.memory();
+        ClusterState c = m.cluster();
+        ClusterState cluster =
+                new ClusterState(
+                        c.lastHealthy(),
+                        ClusterRecord.NONE,
+                        c.heartbeat(),
+                        c.leaderProbe(),
+                        o.now(),
+                        c.askedNanos());
+        Memory memory =
+                new Memory(
+                        m.agent(),
+                        m.waits(),
+                        m.requests(),
+                        cluster,
+                        m.bootstrap(),
+                        m.start(),
+                        m.rewind(),
+                        m.standby(),
+                        m.election(),
+                        m.lease(),
+                        m.failsafeList(),
+                        m.leader(),
+                        m.replication(),
+                        m.steppingDown(),
+                        m.upgrade());
+        return new Observation(
+                o.me(),
+                o.settings(),
+                o.ownConfig(),
+                o.store(),
+                o.capabilities(),
+                o.postgres(),
+                o.lease(),
+                o.leaseRefused(),
+                o.task(),
+                o.requests(),
+                o.watchdogHealthy(),
+                o.watchdogMargin(),
+                o.facts(),
+                o.upgrade(),
+                o.site(),
+                o.ping(),
+                o.leaving(),
+                o.evidence(),
+                memory,
+                o.now(),
+                o.wall());
     }
 
     /// Hides a setting of the dynamic configuration.

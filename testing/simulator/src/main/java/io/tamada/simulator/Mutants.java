@@ -168,6 +168,7 @@ public final class Mutants {
         all.addAll(ConfigMutants.all());
         all.addAll(TrustingMutants.all());
         all.addAll(WaitingMutants.all());
+        all.addAll(RecordMutants.all());
         all.addAll(RelaxedMutants.all());
         all.addAll(ReplicationMutants.all());
         all.addAll(SlotMutants.all());

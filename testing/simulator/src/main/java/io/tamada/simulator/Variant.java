@@ -7,6 +7,7 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.time.TimeSource;
 import java.util.function.Function;
 
@@ -38,6 +39,10 @@ public interface Variant {
 
     default PeerClient peers(PeerClient peers) {
         return peers;
+    }
+
+    default RecordStorage records(RecordStorage disk) {
+        return disk;
     }
 
     default Watchdog guard(Watchdog guard) {

@@ -46,9 +46,9 @@ class CheckedBeliefsTest {
         return Scenario.of(variant, Scenario.setup(List.of("a", "b"), settings, Map.of(), false));
     }
 
-    private static Variant racesAnyway(Rule rule) {
+    private static Variant racesAnyway(Rule... waits) {
         return PolicyMutant.deciding(
-                "ignores-" + rule.label(),
+                "ignores-" + waits[0].label(),
                 "a candidate does not wait",
                 (o, d) -> {
                     if (o.lease() != null
@@ -58,7 +58,7 @@ class CheckedBeliefsTest {
                                 Rule.PROMOTE,
                                 new PostgresTask.Promote(o.lease(), Duration.ofMinutes(1)));
                     }
-                    return d.rule() == rule
+                    return List.of(waits).contains(d.rule())
                             ? new Decision.Coordinate(
                                     Rule.WIN_RACE,
                                     new CoordinationStep.Acquire(LeaseRequest.Mode.IF_FREE))
@@ -104,7 +104,7 @@ class CheckedBeliefsTest {
                             new Fault.RestoreStore());
                     s.passTtls(3);
                 },
-                racesAnyway(Rule.WAIT_FOR_LIVE_PEERS),
+                racesAnyway(Rule.WAIT_FOR_LIVE_PEERS, Rule.DCS_OUTDATED),
                 "BeliefsAreChecked");
     }
 

@@ -7,6 +7,7 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.time.TimeSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,6 +70,11 @@ final class DecisionLog implements Variant {
     @Override
     public PeerClient peers(PeerClient peers) {
         return variant.peers(peers);
+    }
+
+    @Override
+    public RecordStorage records(RecordStorage disk) {
+        return variant.records(disk);
     }
 
     @Override

@@ -162,19 +162,13 @@ class DisasterTest {
     void theEmbeddedDcsLosesItsData() throws Exception {
         Cluster cluster = sample();
         changeConfiguration(cluster);
-        Member former = cluster.awaitPrimary();
-        List<Member> others = cluster.standbys();
         Member[] all = primaryFirst(cluster);
         cluster.members().forEach(Member::killHost);
 
         Procedure way = new Procedure("recovery.md", "The DCS lost its data");
         way.runNext("stop", all);
         way.runNext("rm", all);
-        way.runNext("start", former);
-        Eventually.await("it can be read", PATIENCE, () -> count(former).equals("1"));
-        for (Member other : others) {
-            other.start();
-        }
+        way.runNext("start", all);
         way.ends();
 
         isWholeAsBefore(cluster);
@@ -210,7 +204,7 @@ class DisasterTest {
         Verdicts.awaitRecovery(cluster);
         assertThat(count(cluster.awaitPrimary())).isEqualTo("2");
         Procedure way = new Procedure("recovery.md", "The DCS was restored from a backup");
-        assertThat(way.runNext("show-config", stale)).contains("12345");
+        assertThat(way.runNext("show-config", stale)).contains("54321");
         way.ends();
     }
 

@@ -44,7 +44,7 @@ public final class Waits {
                     Rule.NO_RACE_IN_PAUSE,
                     Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE,
                     Rule.RACE_BACKOFF,
-                    Rule.WAIT_FOR_UPSTREAM);
+                    Rule.WAIT_FOR_MEMBERS);
 
     private static final AlarmCode AWAITS_RESTORE = AlarmCode.critical("awaits_restore");
 
@@ -73,7 +73,9 @@ public final class Waits {
     /// Returns the alarm for a long wait; null if the member is in a steady state, makes progress
     /// or has waited only briefly.
     public static @Nullable Problem problem(Observation seen, Step step) {
-        if (step.decision().rule() == Rule.LEADER_IN_OTHER_DCS) {
+        // A running cluster needs a moment to register again in a DCS that has lost its keys.
+        if (step.decision().rule() == Rule.LEADER_IN_OTHER_DCS
+                && step.memory().cluster().lastHealthy() == null) {
             return ofLeaderInOtherDcs(seen, step.says());
         }
         ServerHealth.Progress progress = seen.health().progress();
@@ -99,6 +101,9 @@ public final class Waits {
         Problem restore = ofRestore(step);
         if (restore != null) {
             return restore;
+        }
+        if (rule == Rule.LEADER_IN_OTHER_DCS || rule == Rule.MEMBERS_IN_OTHER_DCS) {
+            return ofLeaderInOtherDcs(seen, step.says());
         }
         if (rule == Rule.TWO_BRANCHES) {
             return AlarmCode.NO_LEADER.problem(

@@ -3,51 +3,110 @@ package io.tamada.ha.policy.state;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.policy.Observed;
+import io.tamada.ha.policy.Outcome;
+import io.tamada.ha.policy.Rule;
 import org.jspecify.annotations.Nullable;
 
 /// What this agent has seen of the cluster, beyond the current view.
 ///
 /// @param lastHealthy the last view that had a leader; its members are queried in a race
-/// @param dcs the state against which the keys in the DCS are checked
+/// @param record what it knows beyond its own run; the DCS is checked against it
 /// @param heartbeat the last lease renewal of another leader; null if it publishes none
 /// @param leaderProbe the last request to a leader whose lease was about to expire
-/// @param upstreamServedNanos when the last upstream was found in service although the DCS was
-///   empty
+/// @param leaderSeenNanos when a leader was last known to be alive, which its key does not show
+/// @param askedNanos when the other members were last asked for their records
 public record ClusterState(
         @Nullable ClusterView lastHealthy,
-        DcsMemory dcs,
+        ClusterRecord record,
         @Nullable Heartbeat heartbeat,
         @Nullable LeaderProbe leaderProbe,
-        @Nullable Long upstreamServedNanos) {
+        @Nullable Long leaderSeenNanos,
+        @Nullable Long askedNanos) {
 
-    public static final ClusterState NONE =
-            new ClusterState(null, DcsMemory.NONE, null, null, null);
+    public static final ClusterState NONE = starting(ClusterRecord.NONE);
 
     /// For how many ttls a lost leader is not expected back.
     private static final int LOST_TTLS = 2;
 
+    public static ClusterState starting(ClusterRecord record) {
+        return new ClusterState(null, record, null, null, null, null);
+    }
+
     public ClusterState update(Observed seen, ClusterView view) {
+        // A standby cluster has no WAL of its own, so its positions may go back at any failover.
+        boolean published =
+                seen.standbyCluster()
+                        || (lastHealthy != null
+                                && !view.isLeaderless()
+                                && view.status().optime().isAfter(lastHealthy.status().optime()));
+        ClusterRecord known = ofThisCluster(seen, view).seeing(view, published);
+        Long asked = askedNanos;
+        if (seen.outcome(Rule.ASK_RECORDS) instanceof Outcome.OfRecords answers) {
+            asked = seen.now();
+            for (ClusterRecord other : answers.records().values()) {
+                known = known.learning(other);
+            }
+        }
+        Heartbeat next = Heartbeat.next(heartbeat, seen, view);
+        boolean renewed =
+                heartbeat != null && next != null && !next.renewal().equals(heartbeat.renewal());
         return new ClusterState(
                 view.isLeaderless() ? lastHealthy : view,
-                dcs.next(seen, view, lastHealthy),
-                Heartbeat.next(heartbeat, seen, view),
+                known,
+                next,
                 leaderProbe,
-                upstreamServedNanos);
+                published || renewed || isWithLeader(seen, view)
+                        ? Long.valueOf(seen.now())
+                        : leaderSeenNanos,
+                asked);
+    }
+
+    /// Without `/initialize`, a cluster begins anew with a bootstrap, or with a primary's data that
+    /// an operator has promoted or copied to another address. Each may keep the system identifier.
+    private ClusterRecord ofThisCluster(Observed seen, ClusterView view) {
+        if (view.systemId() != null) {
+            return record;
+        }
+        LocalPostgres postgres = seen.postgres();
+        Timeline timeline = postgres.timeline();
+        ClusterRecord.Address own = record.members().get(seen.name());
+        boolean promoted =
+                timeline != null
+                        && timeline.value() > record.progress().timeline()
+                        && !seen.name().equals(record.leader());
+        boolean copied = own != null && !own.apiUrl().equals(seen.me().apiUrl());
+        boolean primary = postgres instanceof LocalPostgres.Primary || seen.hasPrimaryData();
+        boolean anew =
+                postgres instanceof LocalPostgres.NoData || (primary && (promoted || copied));
+        ClusterRecord kept = anew ? ClusterRecord.NONE : record;
+        SystemId data = postgres.systemId();
+        return data == null ? kept : kept.about(data);
+    }
+
+    private static boolean isWithLeader(Observed seen, ClusterView view) {
+        return switch (seen.postgres()) {
+            case LocalPostgres.Primary _ -> seen.lease() != null;
+            case LocalPostgres.Standby standby ->
+                    standby.isStreaming()
+                            && standby.upstream() instanceof Upstream.Member source
+                            && view.leader().isHeldBy(source.name());
+            default -> false;
+        };
     }
 
     public ClusterState probed(LeaderProbe probe) {
-        return new ClusterState(lastHealthy, dcs, heartbeat, probe, upstreamServedNanos);
+        return new ClusterState(lastHealthy, record, heartbeat, probe, leaderSeenNanos, askedNanos);
     }
 
-    public ClusterState upstreamServes(Observed seen) {
-        return new ClusterState(lastHealthy, dcs, heartbeat, leaderProbe, seen.now());
-    }
-
-    /// The keys seen so far were those of an earlier cluster.
-    public ClusterState forgetKeys() {
-        DcsMemory none = dcs.seeing(ClusterView.EMPTY);
-        return new ClusterState(lastHealthy, none, heartbeat, leaderProbe, upstreamServedNanos);
+    /// A member has responded as the primary.
+    public ClusterState seesLeader(Observed seen) {
+        return new ClusterState(
+                lastHealthy, record, heartbeat, leaderProbe, seen.now(), askedNanos);
     }
 
     /// Whether a request to this peer timed out just before its leader key expired. A peer that
@@ -91,6 +150,6 @@ public record ClusterState(
 
     /// Keeps only what is known about another member's lease.
     public ClusterState forgetData() {
-        return new ClusterState(null, DcsMemory.NONE, heartbeat, null, null);
+        return new ClusterState(null, ClusterRecord.NONE, heartbeat, null, leaderSeenNanos, null);
     }
 }

@@ -3,6 +3,7 @@ package io.tamada.ha.port.internal;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
@@ -144,8 +145,8 @@ public class RelayedPostgres implements PostgresControl {
     }
 
     @Override
-    public boolean isInService(Upstream source, Deadline by) throws InterruptedException {
-        return server.get().isInService(source, by);
+    public @Nullable Lsn endOfWal(Deadline by) throws InterruptedException {
+        return server.get().endOfWal(by);
     }
 
     @Override

@@ -46,6 +46,8 @@ final class Excuses {
             case Fault.StopAgent(String machine) -> machine;
             case Fault.RemoveMember(String machine) -> machine;
             case Fault.PowerOff(String machine) -> machine;
+            case Fault.RollBackDisk(String machine) -> machine;
+            case Fault.OtherStore(String machine) -> machine;
             case Fault.RestoreData(String machine, _) -> machine;
             case Fault.CrashPostgres(String machine) -> machine;
             case Fault.HangPostgres(String machine) -> machine;

@@ -165,6 +165,16 @@ public sealed interface Fault {
     /// @param stallsLink whether the host cannot reach the DCS in between
     record LateWrite(String machine, String key, boolean stallsLink) implements Fault {}
 
+    /// The agent is restarted with an empty DCS that no other member uses, and at the end with the
+    /// cluster's again.
+    record OtherStore(String machine) implements Fault {}
+
+    /// A snapshot of the host's disk is taken.
+    record SnapshotDisk(String machine) implements Fault {}
+
+    /// The host loses power, and comes back with the snapshot of its disk.
+    record RollBackDisk(String machine) implements Fault {}
+
     /// A base backup of the host's data is taken. Its next clone restores that instead.
     record BackUpData(String machine) implements Fault {}
 

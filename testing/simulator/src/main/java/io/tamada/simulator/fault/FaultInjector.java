@@ -5,6 +5,7 @@ import io.tamada.simulator.world.AgentProcess;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.Network;
 import io.tamada.simulator.world.Obstruction;
+import io.tamada.simulator.world.StoreServer;
 import io.tamada.simulator.world.World;
 import java.util.HashMap;
 import java.util.List;
@@ -164,6 +165,13 @@ public final class FaultInjector {
                     operators.configure(setting, value);
             case Fault.LateWrite(String name, String key, boolean stallsLink) ->
                     world.lateWrites().hold(name, key, stallsLink);
+            case Fault.OtherStore(String name) ->
+                    restart(machine(name), new StoreServer(world.scheduler()));
+            case Fault.SnapshotDisk(String name) -> machine(name).postgres().takeSnapshot();
+            case Fault.RollBackDisk(String name) -> {
+                machine(name).powerOff();
+                machine(name).postgres().rollBack();
+            }
             case Fault.BackUpData(String name) -> machine(name).postgres().backUp();
             case Fault.RestoreData(String name, boolean labeled) -> restore(machine(name), labeled);
             case Fault.RemoveMember(String name) -> remove(name);
@@ -202,6 +210,16 @@ public final class FaultInjector {
         }
     }
 
+    private void restart(Machine machine, StoreServer store) {
+        if (!machine.store().equals(store)) {
+            machine.useStore(store);
+            supervisor.kill(machine);
+            if (!keptDown.contains(machine.name())) {
+                supervisor.start(machine);
+            }
+        }
+    }
+
     private void remove(String name) {
         keptDown.add(name);
         supervisor.stop(machine(name));
@@ -229,6 +247,8 @@ public final class FaultInjector {
                 up(name);
             }
             case Fault.PowerOff(String name) -> powerOn(name);
+            case Fault.RollBackDisk(String name) -> powerOn(name);
+            case Fault.OtherStore(String name) -> restart(machine(name), world.store());
             case Fault.RestoreData(String name, _) -> powerOn(name);
             case Fault.LateWrite(String name, String key, _) ->
                     world.lateWrites().deliver(name, key);
@@ -273,6 +293,7 @@ public final class FaultInjector {
                     Fault.SmartShutdown _,
                     Fault.BackUpStore _,
                     Fault.BackUpData _,
+                    Fault.SnapshotDisk _,
                     Fault.RestoreStore _,
                     Fault.OverrideSyncNames _,
                     Fault.RemoveLog _,
@@ -348,6 +369,7 @@ public final class FaultInjector {
         keptDown.clear();
         removals.clear();
         for (Machine m : world.machines()) {
+            restart(m, world.store());
             m.clock().runAt(1);
             m.thaw();
             m.postgres().hang(false);

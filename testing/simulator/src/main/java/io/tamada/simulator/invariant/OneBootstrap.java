@@ -31,7 +31,11 @@ public final class OneBootstrap extends Watching {
             born = new SystemId(Objects.requireNonNull(value));
         }
         SystemId cluster = born;
-        if (cluster != null && key.equals("initialize") && !cluster.value().equals(value)) {
+        boolean lost = value == null && judgement().wasStoreJustRestored();
+        if (cluster != null
+                && key.equals("initialize")
+                && !cluster.value().equals(value)
+                && !lost) {
             violated(
                     "/initialize became "
                             + (value == null ? "absent" : "'" + value + "'")

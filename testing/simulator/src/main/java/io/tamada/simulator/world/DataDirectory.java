@@ -1,11 +1,13 @@
 package io.tamada.simulator.world;
 
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.port.SlotRecord;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.ServerConfig;
@@ -46,6 +48,12 @@ public final class DataDirectory {
     String synchronousStandbyNames = "";
     int newestTimeline = 1;
     @Nullable TimelineOrigin origin;
+
+    /// What the agent has stored about the cluster.
+    ClusterRecord record = ClusterRecord.NONE;
+
+    /// The copy of the dynamic configuration; null before the first is stored.
+    @Nullable ConfigDocument config;
 
     /// The unfinished operation that has changed some of the files, if any.
     @Nullable Partial partial;
@@ -96,6 +104,29 @@ public final class DataDirectory {
         this.copied = true;
     }
 
+    /// Returns what a snapshot of the disk holds. Nothing marks it as a copy.
+    DataDirectory snapshot() {
+        DataDirectory image = new DataDirectory(this);
+        image.state = state;
+        image.checkpoint = checkpoint;
+        image.checkpointTimeline = checkpointTimeline;
+        image.recoveryPoint = recoveryPoint;
+        image.shutdown = shutdown;
+        image.standbySignal = standbySignal;
+        image.backupLabel = backupLabel;
+        image.copied = copied;
+        image.upstream = upstream;
+        image.synchronousStandbyNames = synchronousStandbyNames;
+        image.oldest = oldest;
+        image.redo = redo;
+        image.slots.putAll(slots);
+        image.slotRecord = slotRecord;
+        image.started = started;
+        image.record = record;
+        image.config = config;
+        return image;
+    }
+
     /// Adopts the source's WAL history, as a base backup or a rewind does.
     final void follow(DataDirectory source) {
         branch = source.branch;
@@ -104,6 +135,7 @@ public final class DataDirectory {
         started = null;
         slots.clear();
         slotRecord = source.slotRecord;
+        record = ClusterRecord.NONE;
         position = source.position;
         checkpoint = source.position;
         redo = source.redo;

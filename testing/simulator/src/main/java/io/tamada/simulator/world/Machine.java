@@ -18,6 +18,7 @@ public final class Machine {
     private final LeaseGuard guard;
     private final UpgradeFiles upgradeFiles = new UpgradeFiles();
     private final List<Runnable> deferred = new ArrayList<>();
+    private StoreServer store;
     private boolean inService = true;
     private boolean powered = true;
     private boolean frozen;
@@ -29,6 +30,7 @@ public final class Machine {
         this.member = member;
         this.world = world;
         this.name = name;
+        this.store = world.store();
         this.clock =
                 new SimClock(
                         world.scheduler(), world.scheduler().random().nextLong(1_000_000_000_000L));
@@ -52,6 +54,15 @@ public final class Machine {
     /// Differs between hosts and after every boot.
     String location() {
         return name + "#" + powerCycles;
+    }
+
+    /// The DCS that the next agent uses.
+    public StoreServer store() {
+        return store;
+    }
+
+    public void useStore(StoreServer value) {
+        store = value;
     }
 
     public SimClock clock() {

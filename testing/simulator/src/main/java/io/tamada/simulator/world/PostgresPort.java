@@ -284,6 +284,12 @@ public final class PostgresPort implements PostgresControl {
     }
 
     @Override
+    public @Nullable Lsn endOfWal(Deadline by) {
+        DataDirectory data = server.disk();
+        return data == null ? null : Lsn.of(data.position);
+    }
+
+    @Override
     public void storeTimelineOrigin(TimelineOrigin origin) {
         DataDirectory data = server.disk();
         if (data != null) {

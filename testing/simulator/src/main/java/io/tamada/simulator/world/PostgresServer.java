@@ -43,6 +43,7 @@ public final class PostgresServer {
     private final Machine machine;
     private @Nullable DataDirectory data;
     private @Nullable DataDirectory backup;
+    private @Nullable DataDirectory snapshot;
     private Phase phase = Phase.DOWN;
     private boolean primaryBefore;
     private long phaseSince;
@@ -362,6 +363,19 @@ public final class PostgresServer {
         if (data != null && (phase == Phase.STANDBY || phase == Phase.PRIMARY)) {
             backup = new DataDirectory(data);
             backup.standbySignal = true;
+        }
+    }
+
+    /// Takes a snapshot of the disk for [#rollBack].
+    public void takeSnapshot() {
+        snapshot = data != null && data.isConsistent() ? data.snapshot() : null;
+    }
+
+    /// Puts the snapshot, which is used up, in the place of a stopped server's data.
+    public void rollBack() {
+        if (snapshot != null) {
+            data = snapshot;
+            snapshot = null;
         }
     }
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs tasks on the simulated server, in the calling thread.
 final class PostgresTasks {
 
+    private static final long SEGMENT_BYTES = 16 << 20;
     private static final long MILLIS = 1_000_000L;
     private static final long SECONDS = 1000 * MILLIS;
     private static final String NO_ANSWER = "the source is unreachable";
@@ -372,8 +373,13 @@ final class PostgresTasks {
         long redo = server.crashRecoveryNanos();
         takeTime(redo + 200 * MILLIS, redo + 4 * SECONDS);
         DataDirectory data = server.data();
+        // The shutdown switches to the next segment. That matters only if others have more WAL.
+        long skipped =
+                data.position < data.branch.end()
+                        ? SEGMENT_BYTES - data.position % SEGMENT_BYTES
+                        : 0;
         data.beginWriting();
-        data.append(PostgresServer.CHECKPOINT_BYTES);
+        data.append(skipped + PostgresServer.CHECKPOINT_BYTES);
         data.checkpoint = data.position - PostgresServer.CHECKPOINT_BYTES;
         data.checkpointTimeline = data.branch.timeline();
         data.state = ControlData.State.SHUT_DOWN;

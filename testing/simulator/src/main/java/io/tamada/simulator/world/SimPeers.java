@@ -5,6 +5,7 @@ import io.tamada.ha.HaNode.FailsafeReply;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.Deadline;
 import io.tamada.simulator.baton.Reply;
@@ -80,6 +81,19 @@ public final class SimPeers implements PeerClient {
                                 answer == null
                                         ? new PeerAnswer.Silent("request timed out")
                                         : answer));
+        return result;
+    }
+
+    @Override
+    public Map<MemberName, ClusterRecord> records(Collection<Peer> peers, Deadline by)
+            throws InterruptedException {
+        Map<MemberName, ClusterRecord> result = new TreeMap<>();
+        askAll(peers, by, HaNode::clusterRecord)
+                .forEach((name, record) -> {
+                    if (record != null) {
+                        result.put(name, record);
+                    }
+                });
         return result;
     }
 

@@ -36,12 +36,14 @@ public final class StoreClient implements KeyValueStore {
     private final World world;
     private final Machine machine;
     private final SimProcess process;
+    private final StoreServer store;
     private boolean closed;
 
     public StoreClient(World world, Machine machine, SimProcess process) {
         this.world = world;
         this.machine = machine;
         this.process = process;
+        this.store = machine.store();
     }
 
     @Override
@@ -56,7 +58,7 @@ public final class StoreClient implements KeyValueStore {
         String me = machine.name();
         Runnable request =
                 () -> {
-                    if (!world.store().isSilent()) {
+                    if (!store.isSilent()) {
                         T result = operation.get();
                         world.network().send(Network.STORE, me, () -> reply.complete(result));
                     }
@@ -79,7 +81,7 @@ public final class StoreClient implements KeyValueStore {
 
     @Override
     public Range range(Deadline by) throws InterruptedException {
-        Range result = ask(null, () -> new Range.Seen(world.store().range()), by);
+        Range result = ask(null, () -> new Range.Seen(store.range()), by);
         return result == null ? new Range.Unknown("request timed out") : result;
     }
 
@@ -87,35 +89,35 @@ public final class StoreClient implements KeyValueStore {
     public WriteResult put(
             String key, String value, Precondition when, @Nullable Session session, Deadline by)
             throws InterruptedException {
-        return write(key, () -> world.store().put(key, value, when, session), by);
+        return write(key, () -> store.put(key, value, when, session), by);
     }
 
     @Override
     public WriteResult remove(String key, Precondition when, Deadline by)
             throws InterruptedException {
-        return write(key, () -> world.store().remove(key, when), by);
+        return write(key, () -> store.remove(key, when), by);
     }
 
     @Override
     public WriteResult removeOwned(String key, Session session, Deadline by)
             throws InterruptedException {
-        return write(key, () -> world.store().removeOwned(key, session), by);
+        return write(key, () -> store.removeOwned(key, session), by);
     }
 
     @Override
     public WriteResult removeAll(Deadline by) throws InterruptedException {
-        return write(null, () -> world.store().removeAll(), by);
+        return write(null, () -> store.removeAll(), by);
     }
 
     @Override
     public SessionResult openSession(Duration ttl, Deadline by) throws InterruptedException {
-        return session(() -> world.store().openSession(ttl), by);
+        return session(() -> store.openSession(ttl), by);
     }
 
     @Override
     public SessionResult renewSession(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
-        return session(() -> world.store().renewSession(session, ownedKey), by);
+        return session(() -> store.renewSession(session, ownedKey), by);
     }
 
     /// As with a real DCS, checking the key takes a separate request.
@@ -134,29 +136,28 @@ public final class StoreClient implements KeyValueStore {
                         process.start("watch", () -> wakeUps.wake(hint));
                     }
                 };
-        world.store()
-                .observe((key, _) -> {
-                    if (over[0] || closed || process.isDead()) {
-                        return;
-                    }
-                    boolean[] arrived = {false};
-                    world.network()
-                            .send(
-                                    Network.STORE,
-                                    machine.name(),
-                                    () -> {
-                                        arrived[0] = true;
-                                        told.accept(KeyPaths.hint(key));
-                                    });
-                    world.scheduler()
-                            .in(
-                                    DEAD_AFTER_NANOS,
-                                    () -> {
-                                        if (!arrived[0]) {
-                                            told.accept(WakeUps.Hint.CONNECTION);
-                                        }
-                                    });
-                });
+        store.observe((key, _) -> {
+            if (over[0] || closed || process.isDead()) {
+                return;
+            }
+            boolean[] arrived = {false};
+            world.network()
+                    .send(
+                            Network.STORE,
+                            machine.name(),
+                            () -> {
+                                arrived[0] = true;
+                                told.accept(KeyPaths.hint(key));
+                            });
+            world.scheduler()
+                    .in(
+                            DEAD_AFTER_NANOS,
+                            () -> {
+                                if (!arrived[0]) {
+                                    told.accept(WakeUps.Hint.CONNECTION);
+                                }
+                            });
+        });
         return () -> over[0] = true;
     }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,6 +141,26 @@ public final class EtcdServer extends ServerProcess {
         } catch (IOException e) {
             return false;
         }
+    }
+
+    /// Replaces the data of this stopped server, which then forms a cluster of its own.
+    ///
+    /// @param snapshot a file from `etcdctl snapshot save`; null for no data
+    public EtcdServer restore(@Nullable Path snapshot) throws IOException, InterruptedException {
+        Path data = folder().resolve("data");
+        Files.move(data, Files.createTempDirectory(folder(), "lost").resolve("data"));
+        cluster = name + "=" + peerUrl();
+        if (snapshot != null) {
+            control(
+                    "snapshot",
+                    "restore",
+                    snapshot.toString(),
+                    "--name=" + name,
+                    "--data-dir=" + data,
+                    "--initial-cluster=" + cluster,
+                    "--initial-advertise-peer-urls=" + peerUrl());
+        }
+        return this;
     }
 
     /// Runs `etcdctl`. Works only without TLS and before authentication is enabled.

@@ -57,6 +57,8 @@ final class FlatMemory {
         CONCERNS.forEach(
                 concern -> all.putAll((Map<?, ?>) Objects.requireNonNull(empty.get(concern))));
         all.putAll(flat);
+        // These releases asked for no records, like a member that has just seen the leader.
+        all.put("leaderSeenNanos", seen.get("now"));
         EARLIER_NAMES.forEach((name, earlier) -> all.put(name, flat.get(earlier)));
         // In these formats, the state of the rewind also said that a start was owed.
         all.put(

@@ -82,7 +82,10 @@ public final class JournalReplay {
     private static List<?> items(String dump) {
         String text = dump.strip();
         if (text.startsWith("[")) {
-            return list(Json.parse(text));
+            // A hundred observations can have more values than any other document.
+            return list(
+                    Json.parseObject("{\"entries\":" + text + "}", Integer.MAX_VALUE)
+                            .get("entries"));
         }
         List<@Nullable Object> lines = new ArrayList<>();
         int torn = 0;

@@ -1,6 +1,7 @@
 package io.tamada.testkit.internal;
 
 import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.state.BootstrapState.Founders;
 import io.tamada.ha.policy.state.Supply;
@@ -20,6 +21,7 @@ final class LaterComponents {
                     Map.entry("Answered.lineage", Lineage.UNKNOWN),
                     Map.entry("Answered.obstacles", Set.of()),
                     Map.entry("BootstrapState.founders", Founders.UNKNOWN),
+                    Map.entry("ClusterState.record", ClusterRecord.NONE),
                     Map.entry("ClusterStatus.lineage", Lineage.UNKNOWN),
                     Map.entry("DataFacts.lineage", Lineage.UNKNOWN),
                     Map.entry("Memory.upgrade", UpgradeState.NONE),

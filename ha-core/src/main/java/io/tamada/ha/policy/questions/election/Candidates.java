@@ -31,9 +31,13 @@ public final class Candidates {
     private Candidates() {}
 
     /// Returns all other members that have a REST API URL: current members, members at the time of
-    /// the last leader, and failsafe members.
+    /// the last leader, failsafe members, and those in a record that is newer than the DCS.
     public static Map<MemberName, Peer> allKnownPeers(Knowledge k, ClusterView view) {
         Map<MemberName, Peer> peers = new TreeMap<>();
+        ClusterView stored = k.seen().view();
+        if (stored != null && k.memory().cluster().record().contradicts(stored)) {
+            peers.putAll(remembered(k));
+        }
         FailsafeList list = view.failsafe().value();
         list.members().forEach((name, url) -> peers.put(name, new Peer(name, url)));
         ClusterView before = k.memory().cluster().lastHealthy();
@@ -41,6 +45,18 @@ public final class Candidates {
             peers.putAll(members(k.me(), before));
         }
         peers.putAll(members(k.me(), view));
+        peers.remove(k.me());
+        return peers;
+    }
+
+    /// Returns the other members in the record, which include the current ones.
+    public static Map<MemberName, Peer> remembered(Knowledge k) {
+        Map<MemberName, Peer> peers = new TreeMap<>();
+        k.memory()
+                .cluster()
+                .record()
+                .members()
+                .forEach((name, address) -> peers.put(name, new Peer(name, address.apiUrl())));
         peers.remove(k.me());
         return peers;
     }

@@ -6,6 +6,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.questions.Knowledge;
 import java.time.Duration;
@@ -58,6 +59,23 @@ public final class LivePeers {
                     .forEach(awaited::add);
         }
         return awaited;
+    }
+
+    /// Returns the members whose keys show a timeline that this standby or the DCS does not know.
+    public static Set<MemberName> rivals(Knowledge k, int mine, boolean dcsIsOutdated) {
+        int least = dcsIsOutdated ? mine : mine + 1;
+        Set<MemberName> rivals = new TreeSet<>();
+        for (MemberStatus member : k.storedView().members().values()) {
+            Timeline theirs = member.timeline() != null ? member.timeline() : member.dataTimeline();
+            if (mine > 0
+                    && !k.standbyCluster()
+                    && theirs != null
+                    && theirs.value() >= least
+                    && !member.name().equals(k.me())) {
+                rivals.add(member.name());
+            }
+        }
+        return rivals;
     }
 
     /// A standby that has just started reports less WAL than it has. One tagged `nofailover` may be

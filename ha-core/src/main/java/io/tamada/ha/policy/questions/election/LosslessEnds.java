@@ -51,7 +51,7 @@ public final class LosslessEnds {
         return Candidates.syncActive(k, view)
                 && view.status().acknowledged() != null
                 && !CopiedData.isBehind(k.seen())
-                && !OutdatedDcs.isOutdated(k, view)
+                && !RecordCheck.isOutdated(k)
                 && (confirmedAll || (!chosen && Candidates.quorumActive(k, view)));
     }
 

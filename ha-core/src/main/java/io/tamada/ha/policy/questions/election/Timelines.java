@@ -8,6 +8,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.WalHistory;
 import io.tamada.ha.model.internal.WalHistory.Relation;
 import io.tamada.ha.policy.Observation;
@@ -82,6 +83,11 @@ public final class Timelines {
                 && !view.leader().isHeldBy(seen.me().name())
                 && relationToLeader(view, seen.data().lineage(), null)
                         == Relation.SAME_NUMBER_OTHER_PROMOTION;
+    }
+
+    /// Whether two lines of a history end the same timeline at the same position.
+    public static boolean isSame(TimelineHistory.Switch one, TimelineHistory.Switch other) {
+        return one.parent().equals(other.parent()) && one.at().equals(other.at());
     }
 
     /// Whether both timelines are known, and the first is the later one.

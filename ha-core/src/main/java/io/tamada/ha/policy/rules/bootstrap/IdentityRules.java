@@ -27,7 +27,7 @@ public record IdentityRules(DecisionContext d, ClusterView view) {
         if (cluster == null) {
             return unclaimed(local);
         }
-        return cluster.equals(local) ? new UnseenLeader(d, view).decide() : foreign(local, cluster);
+        return cluster.equals(local) ? new RecordRules(d, view).decide() : foreign(local, cluster);
     }
 
     /// Without a host fault the control file is damaged, so another member must become the leader.
@@ -74,7 +74,7 @@ public record IdentityRules(DecisionContext d, ClusterView view) {
         }
         Precondition when = BootstrapRules.unlessFinishedElsewhere(view);
         return d.first(
-                new UnseenLeader(d, view)::decide,
+                new RecordRules(d, view)::decide,
                 () -> isNewIncarnation() ? LeftoverKeys.delete(d, view) : null,
                 () -> d.write(Rule.CLAIM_CLUSTER, new DcsEntry.Initialize(local), when, local));
     }

@@ -23,7 +23,6 @@ final class LeftoverKeys {
             return null;
         }
         DcsKey key = first(view);
-        d.memory.cluster = d.memory.cluster.forgetKeys();
         if (key == null) {
             return null;
         }

@@ -15,7 +15,7 @@ import io.tamada.ha.policy.questions.election.Candidates;
 import io.tamada.ha.policy.questions.election.FailoverRequests;
 import io.tamada.ha.policy.questions.election.FailsafeMembers;
 import io.tamada.ha.policy.questions.election.Origins;
-import io.tamada.ha.policy.questions.election.OutdatedDcs;
+import io.tamada.ha.policy.questions.election.RecordCheck;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.recovery.Connections;
 import io.tamada.ha.policy.questions.recovery.StorageFaults;
@@ -90,7 +90,7 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
     // ---- standby
 
     private Decision standby(LocalPostgres.Standby standby) {
-        ClusterView view = OutdatedDcs.trusted(d, stored);
+        ClusterView view = RecordCheck.trusted(d);
         FailoverRequest request = FailoverRequests.dueRequest(d, view);
         return d.first(
                 () -> outOfRace(view, request),

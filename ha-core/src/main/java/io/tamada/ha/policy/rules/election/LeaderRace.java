@@ -19,12 +19,13 @@ import io.tamada.ha.policy.ElectionFacts;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.Handover;
 import io.tamada.ha.policy.questions.election.Ballot;
+import io.tamada.ha.policy.questions.election.Branches;
 import io.tamada.ha.policy.questions.election.Candidates;
 import io.tamada.ha.policy.questions.election.Contender;
 import io.tamada.ha.policy.questions.election.FailoverRequests;
 import io.tamada.ha.policy.questions.election.LivePeers;
-import io.tamada.ha.policy.questions.election.OutdatedDcs;
 import io.tamada.ha.policy.questions.election.Race;
+import io.tamada.ha.policy.questions.election.RecordCheck;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.election.Veto;
 import io.tamada.ha.policy.questions.recovery.Problems;
@@ -245,7 +246,8 @@ record LeaderRace(
 
     private Decision race(Collection<Peer> listed, @Nullable MemberName formerLeader) {
         Set<MemberName> rivals =
-                OutdatedDcs.rivals(d, d.storedView(), Timelines.number(standby.timeline()));
+                LivePeers.rivals(
+                        d, Timelines.number(standby.timeline()), RecordCheck.isOutdated(d));
         Collection<Peer> peers = withRivals(listed, rivals);
         Decision question = d.askMissing(Rule.ASK_PEERS, peers);
         if (question != null) {
@@ -269,9 +271,13 @@ record LeaderRace(
                     ? d.holdFor(SOON, Rule.WAIT_FOR_MEMBER_AHEAD, reason)
                     : notBest(reason);
         }
-        Set<MemberName> unheard = OutdatedDcs.unheard(d, d.storedView(), standby.timeline());
+        Set<MemberName> unheard = RecordCheck.unheard(d);
         if (!unheard.isEmpty()) {
-            return d.holdFor(SOON, Rule.DCS_OUTDATED, unheard);
+            return d.holdFor(SOON, Rule.DCS_OUTDATED, unheard, standby.position());
+        }
+        Set<MemberName> starting = RecordCheck.stillStarting(d);
+        if (!starting.isEmpty()) {
+            return d.holdFor(SOON, Rule.WAIT_FOR_MEMBERS, starting);
         }
         Set<MemberName> awaited = LivePeers.awaitedInRace(d, view, peers, formerLeader, rivals);
         return awaited.isEmpty()
@@ -327,7 +333,7 @@ record LeaderRace(
     }
 
     private boolean keysAreInDoubt() {
-        return d.memory.lease.isDoubted() || OutdatedDcs.isOutdated(d, d.storedView());
+        return d.memory.lease.isDoubted() || RecordCheck.isOutdated(d);
     }
 
     /// Adds members on a later timeline regardless of the keys, and all members if the keys are in
@@ -383,7 +389,7 @@ record LeaderRace(
     private Decision acquire(@Nullable Contender farAhead) {
         boolean chosen =
                 request instanceof FailoverRequest.Failover && d.me().equals(request.target());
-        String other = chosen ? null : OutdatedDcs.otherBranch(d);
+        String other = chosen ? null : Branches.other(d);
         if (other != null) {
             return d.holdFor(SOON, Rule.TWO_BRANCHES, other);
         }

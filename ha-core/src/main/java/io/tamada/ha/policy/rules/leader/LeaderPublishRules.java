@@ -14,7 +14,7 @@ import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.election.LosslessEnds;
-import io.tamada.ha.policy.questions.election.OutdatedDcs;
+import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.slots.LostSlots;
 import io.tamada.ha.policy.questions.sync.AcknowledgedWal;
 import io.tamada.ha.policy.rules.DecisionContext;
@@ -82,7 +82,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
                 && stored.last().isComplete()
                 && (p.history() == null
                         || p.history().isEmpty()
-                        || OutdatedDcs.isSame(stored.last(), p.history().last()))) {
+                        || Timelines.isSame(stored.last(), p.history().last()))) {
             return null;
         }
         return p.history() == null ? null : annotated(p.history(), stored);
@@ -141,7 +141,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
             return null;
         }
         return stored.switches().stream()
-                .filter(s -> OutdatedDcs.isSame(s, line))
+                .filter(s -> Timelines.isSame(s, line))
                 .findFirst()
                 .orElse(null);
     }

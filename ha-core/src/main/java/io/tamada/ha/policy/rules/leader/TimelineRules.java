@@ -35,7 +35,9 @@ public final class TimelineRules {
         int used =
                 Math.max(
                         Math.max(own.value(), d.seen.data().newestTimeline()),
-                        Timelines.published(view));
+                        Math.max(
+                                Timelines.published(view),
+                                d.memory.cluster.record().progress().timeline()));
         ClusterStatus.Reservation last = view.status().reservation();
         if (last != null && last.member().equals(d.me()) && last.timeline().value() > used) {
             return null;

@@ -3,6 +3,7 @@ package io.tamada.ha.policy.rules.lease;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
@@ -14,6 +15,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.election.Candidates;
 import io.tamada.ha.policy.questions.election.LivePeers;
 import io.tamada.ha.policy.questions.election.Origins;
+import io.tamada.ha.policy.questions.election.RecordCheck;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.state.LeaderTraces;
@@ -68,6 +70,14 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         if (objection != null) {
             return giveUp(Rule.SUPERSEDED, objection);
         }
+        if (!postgres.isUp() && d.notYet(Rule.READ_WAL_END)) {
+            return d.said(new Decision.ReadWalEnd(Rule.READ_WAL_END));
+        }
+        Lsn lost = RecordCheck.lostFromDisk(d);
+        if (lost != null) {
+            return giveUp(
+                    Rule.SUPERSEDED, "the data has lost WAL that it had written, up to " + lost);
+        }
         List<MemberName> slow =
                 LivePeers.unanswered(d, view, peers)
                         .filter(MemberStatus::isRunning)
@@ -95,7 +105,7 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         SyncState sync = view.sync().value();
         return (mine != null
                         && (Timelines.isAnnounced(view, mine.value() + 1)
-                                || d.memory.cluster.dcs().hasSeenLaterThan(mine)))
+                                || d.memory.cluster.record().progress().timeline() > mine.value()))
                 || (sync.isActive() && !sync.isLeader(d.me()));
     }
 

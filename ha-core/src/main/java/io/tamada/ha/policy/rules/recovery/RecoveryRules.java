@@ -4,11 +4,13 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.HostFault;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.questions.election.RecordCheck;
 import io.tamada.ha.policy.questions.standby.SharedHistory;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.rules.DecisionContext;
@@ -230,9 +232,9 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     ///
     /// @param leader null for the leader of a standby cluster
     private @Nullable Decision repair(@Nullable MemberName leader) {
-        if (needsCrashRecovery()) {
-            d.memory.start = d.memory.start.skipsCrashRecovery(true);
-            return d.begin(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
+        Decision recovery = needsCrashRecovery() ? recover() : null;
+        if (recovery != null) {
+            return recovery;
         }
         boolean known =
                 stopped.backupLabel()
@@ -242,6 +244,21 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             d.memory.rewind = d.memory.rewind.suspect();
         }
         return RewindRules.decide(d, view, leader);
+    }
+
+    /// The recovery writes WAL, after which data from a disk snapshot would seem to be ahead in the
+    /// election. A standby recovers without writing.
+    private @Nullable Decision recover() {
+        if (view.isLeaderless() && d.notYet(Rule.READ_WAL_END)) {
+            return d.said(new Decision.ReadWalEnd(Rule.READ_WAL_END));
+        }
+        d.memory.start = d.memory.start.skipsCrashRecovery(true);
+        Lsn lost = RecordCheck.lostFromDisk(d);
+        if (lost != null) {
+            d.warn("the data has lost WAL that it had written, up to " + lost);
+            return null;
+        }
+        return d.begin(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
     }
 
     /// A crashed primary must be consistent before it can be compared and rewound.

@@ -15,9 +15,9 @@ import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
-import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.questions.election.Origins;
 import io.tamada.ha.port.Divergence;
@@ -28,7 +28,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// The DCS is from a backup, or from another incarnation of the cluster.
-class OutdatedDcsRulesTest {
+class RestoredDcsRulesTest {
 
     private static DataFacts timelines(long... ends) {
         return new DataFacts(
@@ -141,7 +141,10 @@ class OutdatedDcsRulesTest {
                                 false,
                                 Lineage.parse("1@0/0 " + SECOND),
                                 2))
-                .remember(m -> m.dcs = m.dcs.leading(Timeline.of(2)))
+                .remember(m ->
+                        m.record =
+                                ClusterRecord.of(
+                                        given().leader("a").sync("a", "b", 0).history(500).view))
                 .later(Duration.ofMinutes(5));
     }
 
@@ -190,7 +193,11 @@ class OutdatedDcsRulesTest {
 
     @Test
     void a_promotion_without_the_lease_is_no_evidence_against_the_dcs() {
-        wroteTheTimeline().origin(SECOND, false).turn().holds(Rule.NOT_SYNCHRONOUS);
+        wroteTheTimeline()
+                .remember(m -> m.record = ClusterRecord.NONE)
+                .origin(SECOND, false)
+                .turn()
+                .holds(Rule.NOT_SYNCHRONOUS);
         wroteTheTimeline()
                 .origin(SECOND, false)
                 .leader("c")

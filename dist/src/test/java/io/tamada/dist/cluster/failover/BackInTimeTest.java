@@ -1,0 +1,236 @@
+package io.tamada.dist.cluster.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dist.cluster.fixture.Clusters;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
+import io.tamada.harness.Timings;
+import io.tamada.testkit.internal.EtcdServer;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.Freezer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A DCS or a disk goes back in time.
+@Tag("integration")
+@Timeout(480)
+class BackInTimeTest {
+    private static final String STRICT = "{synchronous_mode: true, synchronous_mode_strict: true}";
+
+    @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
+
+    private ClusterBuilder on(List<EtcdServer> servers) {
+        String hosts =
+                servers.stream().map(s -> "127.0.0.1:" + s.port()).collect(Collectors.joining(","));
+        return clusters.in(folder)
+                .dcs(Dcs.external("etcd3: {hosts: '%s'}".formatted(hosts)))
+                .timings(new Timings(20, 2, 8));
+    }
+
+    private List<EtcdServer> threeServers() throws IOException {
+        List<EtcdServer> servers = EtcdServer.three(folder);
+        servers.forEach(server -> clusters.closing(server).start());
+        servers.forEach(EtcdServer::serving);
+        return servers;
+    }
+
+    private Path snapshot(EtcdServer etcd) throws Exception {
+        Path file = folder.resolve("nightly");
+        etcd.control("snapshot", "save", file.toString());
+        return file;
+    }
+
+    private static void awaitLog(Member member, String text) {
+        Eventually.await(
+                member + " logs " + text, Cluster.TIMEOUT, () -> member.log().contains(text));
+    }
+
+    private static void awaitRecord(Member member, String text) {
+        Eventually.await(
+                member + " has recorded " + text,
+                Cluster.TIMEOUT,
+                () -> Files.readString(member.data().resolve("tamada.cluster")).contains(text));
+    }
+
+    private static void awaitRows(Member member) {
+        Eventually.await(
+                "all rows on " + member,
+                Cluster.TIMEOUT,
+                () -> member.query("SELECT count(*) FROM t").equals("100"));
+    }
+
+    private static void insertRows(Member primary) throws Exception {
+        primary.query("CREATE TABLE t AS SELECT generate_series(1, 100)");
+    }
+
+    @Test
+    void aFormerSynchronousStandbyThatARestoredDcsNamesIsNotPromoted() throws Exception {
+        EtcdServer etcd = clusters.etcd(folder);
+        Cluster cluster = on(List.of(etcd)).members(3).dynamic(STRICT).start();
+        cluster.awaitSynchronousStandby();
+        Member primary = cluster.awaitPrimary();
+        Member former = cluster.synchronousStandbys().getFirst();
+        Member current = cluster.asynchronousStandbys().getFirst();
+        Path nightly = snapshot(etcd);
+        former.stop();
+        awaitRecord(current, "\"sync_standbys\":[\"" + current.name() + "\"]");
+        insertRows(primary);
+
+        etcd.kill();
+        primary.killHost();
+        current.killHost();
+        etcd.restore(nightly).start().serving();
+        current.start();
+        former.start();
+
+        awaitLog(current, "rule=dcs_outdated");
+        assertThat(cluster.primary()).isEmpty();
+        primary.start();
+        awaitRows(cluster.awaitPrimary());
+        awaitRows(former);
+    }
+
+    @Test
+    void aPrimaryWhoseDiskWasRolledBackLosesTheElection() throws Exception {
+        Cluster cluster =
+                on(List.of(clusters.etcd(folder)))
+                        .members(3)
+                        .dynamic("{synchronous_mode: quorum, synchronous_mode_strict: true}")
+                        .start();
+        cluster.awaitSynchronousStandby();
+        Member former = cluster.awaitPrimary();
+        List<Member> standbys = cluster.standbys();
+        Path snapshot = folder.resolve("snapshot");
+        Freezer.freezeAll(former::serverProcesses);
+        Process copy =
+                new ProcessBuilder("cp", "-a", former.data().toString(), snapshot.toString())
+                        .start();
+        assertThat(copy.waitFor()).isZero();
+        former.serverProcesses().forEach(Freezer::thaw);
+        insertRows(former);
+        long end = Long.parseLong(former.query("SELECT pg_current_wal_flush_lsn() - '0/0'"));
+        Eventually.await(
+                "the position is published",
+                Cluster.TIMEOUT,
+                () ->
+                        Long.parseLong(
+                                        former.rest()
+                                                .json("/patroni?record")
+                                                .at("record", "optime")
+                                                .text())
+                                >= end);
+        standbys.forEach(BackInTimeTest::awaitRows);
+
+        cluster.members().forEach(Member::killHost);
+        Files.move(former.data(), folder.resolve("damaged"));
+        Files.move(snapshot, former.data());
+        for (Member member : cluster.members()) {
+            member.start();
+        }
+
+        awaitRows(cluster.awaitPrimaryAmong(standbys));
+        awaitRows(former);
+    }
+
+    @Test
+    void aFormerPrimaryThatReturnsWithALoneEtcdDoesNotLeadAgain() throws Exception {
+        List<EtcdServer> servers = threeServers();
+        Cluster cluster = on(servers).members(2).dynamic("synchronous_mode: true").start();
+        cluster.awaitSynchronousStandby();
+        Member former = cluster.awaitPrimary();
+        Member next = cluster.standbys().getFirst();
+        awaitRecord(former, next.name());
+        EtcdServer lone = servers.getFirst();
+        former.killHost();
+        lone.kill();
+        insertRows(cluster.awaitPrimaryAmong(List.of(next)));
+
+        lone.restore(null).start().serving();
+        former.start();
+
+        // Two of its three servers belong to the cluster's etcd, so it goes over to that.
+        awaitRows(former);
+        assertThat(former.isPrimary()).isFalse();
+        assertThat(former.log()).doesNotContain("rule=win_race");
+    }
+
+    @Test
+    void aRestoredDcsDoesNotBringBackAnEarlierConfiguration() throws Exception {
+        EtcdServer etcd = clusters.etcd(folder);
+        Cluster cluster = on(List.of(etcd)).members(1).start();
+        Member member = cluster.awaitPrimary();
+        Path nightly = snapshot(etcd);
+        cluster.configure(Map.of("postgresql", Map.of("parameters", Map.of("work_mem", "7MB"))));
+        Eventually.await(
+                "the change", Cluster.TIMEOUT, () -> member.query("SHOW work_mem").equals("7MB"));
+
+        etcd.kill();
+        etcd.restore(nightly).start().serving();
+
+        awaitLog(member, "rule=replace_old_config");
+        cluster.awaitPrimary();
+        assertThat(cluster.ctl("show-config")).contains("7MB");
+        assertThat(member.query("SHOW work_mem")).isEqualTo("7MB");
+    }
+
+    @Test
+    void twoStandbysElectALeaderInAnEmptyDcs() throws Exception {
+        EtcdServer etcd = clusters.etcd(folder);
+        Cluster cluster = on(List.of(etcd)).members(2).start();
+        Member first = cluster.awaitPrimary();
+        Member second = cluster.standbys().getFirst();
+        second.stop();
+        second.start();
+        cluster.awaitHealthy();
+        cluster.switchOver(first, second);
+        cluster.awaitHealthy();
+        insertRows(second);
+
+        etcd.kill();
+        Eventually.await(
+                "the demotion",
+                Cluster.TIMEOUT,
+                () -> second.query("SELECT pg_is_in_recovery()").equals("t"));
+        first.stop();
+        second.stop();
+        etcd.restore(null).start().serving();
+        second.start();
+        awaitRows(second);
+        first.start();
+
+        awaitRows(cluster.awaitPrimary());
+        cluster.awaitHealthy();
+    }
+
+    @Test
+    void etcdIsRestoredOnTheOnlySurvivingServer() throws Exception {
+        List<EtcdServer> servers = threeServers();
+        Cluster cluster = on(servers).members(2).start();
+        Member primary = cluster.awaitPrimary();
+        EtcdServer survivor = servers.getFirst();
+        Path nightly = snapshot(survivor);
+        insertRows(primary);
+        servers.forEach(EtcdServer::kill);
+        Eventually.await(
+                "the demotion",
+                Cluster.TIMEOUT,
+                () -> primary.query("SELECT pg_is_in_recovery()").equals("t"));
+
+        survivor.restore(nightly).start().serving();
+
+        awaitRows(cluster.awaitPrimary());
+    }
+}

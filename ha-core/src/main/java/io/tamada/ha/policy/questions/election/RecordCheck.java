@@ -1,0 +1,254 @@
+package io.tamada.ha.policy.questions.election;
+
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Versioned;
+import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.policy.Outcome;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.state.ClusterState;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the DCS and the local data against the [ClusterRecord]. A [Ballot] is only as right as
+/// its input, and a DCS or a disk that has gone back in time looks like a current one.
+public final class RecordCheck {
+
+    /// How often a member asks again while nothing speaks against its DCS.
+    private static final Duration ASK_AGAIN = Duration.ofSeconds(5);
+
+    private static final int WAL_PAGE_BYTES = 8192;
+
+    private RecordCheck() {}
+
+    private static ClusterRecord record(Knowledge k) {
+        return k.memory().cluster().record();
+    }
+
+    // ---- the DCS
+
+    /// Whether the DCS is older than the record or the data, or is empty.
+    public static boolean isOutdated(Knowledge k) {
+        return record(k).contradicts(k.storedView()) || Branches.isUnknownToDcs(k);
+    }
+
+    /// Returns the view for an election. The lists of an outdated DCS do not show who has the
+    /// latest commits, so all members are compared, and measured against the recorded position.
+    public static ClusterView trusted(Knowledge k) {
+        ClusterView view = k.storedView();
+        ClusterRecord.Progress known = record(k).progress();
+        ClusterStatus status = view.status();
+        if (!isOutdated(k)) {
+            boolean earlier =
+                    known.timeline() == status.lineage().timeline()
+                            && known.optime().isAfter(status.optime());
+            return !earlier
+                    ? view
+                    : view.toBuilder()
+                            .status(
+                                    status.withOptime(known.optime())
+                                            .withAcknowledged(known.acknowledged()))
+                            .build();
+        }
+        Lsn required =
+                Timelines.number(k.seen().postgres().timeline()) > known.timeline()
+                        ? Lsn.ZERO
+                        : Objects.requireNonNullElse(known.acknowledged(), known.optime());
+        return view.toBuilder()
+                .sync(new Versioned<>(SyncState.EMPTY, view.sync().revision()))
+                .failsafe(new Versioned<>(FailsafeList.EMPTY, view.failsafe().revision()))
+                .history(null)
+                .status(ClusterStatus.UNKNOWN.withOptime(required))
+                .build();
+    }
+
+    // ---- whom to ask
+
+    /// Returns the members whose records this one needs now. In an ordinary failover there are
+    /// none: it has followed the leader, and has not lost the DCS since.
+    public static Collection<Peer> toAsk(Knowledge k) {
+        ClusterState cluster = k.memory().cluster();
+        Long live = cluster.leaderSeenNanos();
+        Long asked = cluster.askedNanos();
+        if (record(k).contradicts(k.storedView())
+                || (live == null && (asked == null || !hasWaited(k)))) {
+            return Candidates.remembered(k).values();
+        }
+        Long connected = k.memory().agent().dcsSinceNanos();
+        if ((live != null && (connected == null || live - connected >= 0))
+                || (asked != null && !k.hasElapsed(asked, ASK_AGAIN))) {
+            return List.of();
+        }
+        // A request to the lost leader would only delay the failover by its timeout.
+        return Candidates.members(k.me(), k.storedView()).values().stream()
+                .filter(peer -> live == null || !peer.name().equals(record(k).leader()))
+                .toList();
+    }
+
+    /// Hosts do not all start at the same instant, and any one may never return.
+    private static boolean hasWaited(Knowledge k) {
+        return k.hasLasted(
+                k.memory().agent().firstTurnNanos(), ledLast(k) ? LivePeers.limit(k) : k.ttl());
+    }
+
+    /// Whether this member wrote the latest known timeline under the lease, with this data.
+    private static boolean ledLast(Knowledge k) {
+        ClusterRecord record = record(k);
+        return k.me().equals(record.leader())
+                && (!record.sync().isActive() || record.sync().isLeader(k.me()))
+                && Timelines.number(k.seen().postgres().timeline()) >= record.progress().timeline()
+                && Origins.isAuthorized(k.seen())
+                && !k.seen().facts().copied();
+    }
+
+    // ---- whom to wait for
+
+    /// Returns the members that have not shown their records, while an agent that has seen no live
+    /// leader still waits for them.
+    public static Set<MemberName> stillStarting(Knowledge k) {
+        Set<MemberName> silent = new TreeSet<>();
+        if (k.memory().cluster().leaderSeenNanos() == null
+                && !hasWaited(k)
+                && k.outcome(Rule.ASK_RECORDS) instanceof Outcome.OfRecords(var responded)) {
+            silent.addAll(Candidates.remembered(k).keySet());
+            silent.removeAll(responded.keySet());
+        }
+        return silent;
+    }
+
+    /// Returns the members that respond and use a DCS, but have no key in this one. They may elect
+    /// a leader there at any time.
+    public static Set<MemberName> inOtherDcs(Knowledge k) {
+        return Candidates.remembered(k).keySet().stream()
+                .filter(name ->
+                        k.storedView().member(name) == null
+                                && k.answerOf(name) instanceof Answered a
+                                && (!a.inRecovery()
+                                        || !a.obstacles()
+                                                .contains(PromotionObstacle.DCS_UNREACHABLE)))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /// Whether a running agent has lost its keys and half of the members at once, as on a host that
+    /// is cut off together with a DCS server that has lost its data.
+    public static boolean mayBeCutOff(Knowledge k) {
+        ClusterView before = k.memory().cluster().lastHealthy();
+        if (before == null || !isEmpty(k.storedView())) {
+            return false;
+        }
+        Set<MemberName> others = Candidates.members(k.me(), before).keySet();
+        long lost =
+                others.stream()
+                        .filter(name ->
+                                k.storedView().member(name) == null
+                                        && !(k.answerOf(name) instanceof Answered))
+                        .count();
+        return 2 * lost > others.size();
+    }
+
+    private static boolean isEmpty(ClusterView view) {
+        return view.status().optime().isZero();
+    }
+
+    /// Returns the members whose final WAL position a candidate needs, because the DCS is outdated.
+    public static Set<MemberName> unheard(Knowledge k) {
+        Set<MemberName> unheard = new TreeSet<>();
+        if (!isOutdated(k)) {
+            return unheard;
+        }
+        unheard.addAll(Candidates.allKnownPeers(k, k.storedView()).keySet());
+        Stream.of(k.storedView().sync().value(), record(k).sync())
+                .flatMap(RecordCheck::names)
+                .forEach(unheard::add);
+        unheard.removeIf(name ->
+                name.equals(k.me()) || LivePeers.hasShownAllWal(k, name) || hasNoData(k, name));
+        return canDoWithout(k, unheard) ? Set.of() : unheard;
+    }
+
+    private static boolean canDoWithout(Knowledge k, Set<MemberName> unheard) {
+        if (mayBeCutOff(k)) {
+            return false;
+        }
+        if (ledLast(k)) {
+            return true;
+        }
+        ClusterView view = k.storedView();
+        ClusterState cluster = k.memory().cluster();
+        SyncState sync = record(k).sync();
+        boolean promised =
+                k.seen().settings().replication().isSynchronous()
+                        && (view.sync().value().isActive() || sync.isActive());
+        if (!k.raceLasts(k.ttl())) {
+            return false;
+        }
+        if (!isEmpty(view) || cluster.lastHealthy() != null) {
+            return !promised && !Candidates.eligibility(k, view).isOutOfFailsafe(k.me());
+        }
+        // An operator has started this agent with an empty DCS, to go on with what is left. If the
+        // cluster has had a leader in another DCS since, a third member may have succeeded it.
+        return cluster.leaderSeenNanos() != null
+                ? unheard.size() == 1
+                : !promised || !names(sync).allMatch(unheard::contains);
+    }
+
+    private static Stream<MemberName> names(SyncState sync) {
+        return Stream.concat(Stream.ofNullable(sync.leader()), sync.standbys().stream());
+    }
+
+    /// A member without data has no commits, and cannot get any until there is a leader. It is
+    /// asked, because its key may come from the backup, and is given two ttls to get its volume
+    /// back.
+    private static boolean hasNoData(Knowledge k, MemberName name) {
+        return k.answerOf(name) instanceof PeerAnswer.Silent silent
+                && silent.withoutData()
+                && k.raceLasts(k.ttl().multipliedBy(2));
+    }
+
+    // ---- the disk
+
+    /// Returns a position that the local primary's timeline is known to have reached, although its
+    /// WAL ends earlier; null if there is none, or if that WAL has not been read.
+    ///
+    /// A primary sends and publishes only what it has flushed. That ends with a record, or with a
+    /// page in the middle of one, which proves nothing about the last complete record.
+    public static @Nullable Lsn lostFromDisk(Knowledge k) {
+        if (!(k.outcome(Rule.READ_WAL_END) instanceof Outcome.OfWalEnd(Lsn end)) || end == null) {
+            return null;
+        }
+        int mine = Timelines.number(k.seen().postgres().timeline());
+        ClusterRecord.Progress known = record(k).progress();
+        Stream<Lsn> published =
+                known.timeline() == mine
+                        ? Stream.concat(
+                                Stream.of(known.optime()), Stream.ofNullable(known.acknowledged()))
+                        : Stream.empty();
+        Stream<Lsn> received =
+                k.seen().evidence().peers().values().stream()
+                        .mapMulti((answer, found) -> {
+                            if (answer instanceof Answered a
+                                    && Timelines.number(a.timeline()) == mine) {
+                                found.accept(a.position());
+                            }
+                        });
+        return Stream.concat(published, received)
+                .filter(position -> position.isAfter(end) && position.value() % WAL_PAGE_BYTES != 0)
+                .reduce(Lsn::max)
+                .orElse(null);
+    }
+}

@@ -1,0 +1,184 @@
+package io.tamada.ha.policy.rules.bootstrap;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.Versioned;
+import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.election.Candidates;
+import io.tamada.ha.policy.questions.election.FailoverRequests;
+import io.tamada.ha.policy.questions.election.RecordCheck;
+import io.tamada.ha.policy.questions.standby.Upstreams;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.rules.agent.CommonRules;
+import io.tamada.ha.policy.rules.lease.Demotion;
+import io.tamada.ha.policy.rules.standby.FollowerRules;
+import io.tamada.ha.port.Divergence;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A member that has seen no live leader since its start, or whose DCS contradicts its record, asks
+/// the members that it remembers before it claims, recovers or promotes. The newest record wins.
+record RecordRules(DecisionContext d, ClusterView view) {
+
+    private static final Duration SOON = Duration.ofSeconds(1);
+
+    /// @return null if the member may go on
+    @Nullable Decision decide() {
+        boolean writable = d.seen.postgres().mayAcceptWrites();
+        boolean leaderless = view.isLeaderless() && d.seen.lease() == null;
+        boolean open = leaderless || (d.seen.lease() != null && d.memory.lease.isDoubted());
+        // A standby cluster has its primary elsewhere, and a paused one holds no election.
+        boolean applies = open && !d.standbyCluster() && !d.paused();
+        return d.firstIfAny(
+                () -> applies && !writable ? askRecords() : null,
+                () -> writable && d.seen.lease() == null ? null : replaceOldConfig(),
+                () ->
+                        !applies || !leaderless || !record().contradicts(view)
+                                ? null
+                                : writable ? primary() : others());
+    }
+
+    private ClusterRecord record() {
+        return d.memory.cluster.record();
+    }
+
+    private @Nullable Decision askRecords() {
+        Set<Peer> peers = Set.copyOf(RecordCheck.toAsk(d));
+        return peers.isEmpty() || !d.notYet(Rule.ASK_RECORDS)
+                ? null
+                : d.said(new Decision.AskRecords(Rule.ASK_RECORDS, peers), Decision.namesOf(peers));
+    }
+
+    /// Any member that has the later configuration writes it, because the leader may lack it.
+    private @Nullable Decision replaceOldConfig() {
+        Versioned<ConfigDocument> stored = view.config();
+        return stored != null
+                        && record().supersedesConfig(view, d.seen.ownConfig())
+                        && d.notYet(Rule.REPLACE_OLD_CONFIG)
+                ? d.write(
+                        Rule.REPLACE_OLD_CONFIG,
+                        new DcsEntry.Config(d.seen.ownConfig()),
+                        Precondition.at(stored.revision()))
+                : null;
+    }
+
+    /// A primary that is still running has no time to wait for members that had left already.
+    private @Nullable Decision primary() {
+        ClusterView before = d.memory.cluster.lastHealthy();
+        Collection<Peer> peers =
+                (before == null ? Candidates.remembered(d) : Candidates.members(d.me(), before))
+                        .values();
+        Decision question = d.askMissing(Rule.ASK_MEMBERS, peers);
+        if (question != null) {
+            return question;
+        }
+        MemberName other = leaderElsewhere();
+        if (other == null && !RecordCheck.mayBeCutOff(d)) {
+            return null;
+        }
+        d.because(
+                other != null
+                        ? other + " accepts writes, and uses another DCS"
+                        : "the DCS is empty, and half of the members do not respond");
+        return Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE);
+    }
+
+    /// A failover is how an operator says that the other members do not matter.
+    private @Nullable Decision others() {
+        if (FailoverRequests.dueRequest(d, view) instanceof FailoverRequest.Failover request
+                && d.me().equals(request.target())) {
+            return null;
+        }
+        Decision question = d.askMissing(Rule.ASK_MEMBERS, Candidates.remembered(d).values());
+        if (question != null) {
+            return question;
+        }
+        MemberName leader = leaderElsewhere();
+        Set<MemberName> elsewhere = RecordCheck.inOtherDcs(d);
+        if (leader == null && elsewhere.isEmpty()) {
+            return streamsFromElsewhere();
+        }
+        d.memory.election = d.memory.election.racesSince(null);
+        if (leader == null) {
+            return d.first(
+                    () -> start(Upstream.none()),
+                    () -> d.holdFor(SOON, Rule.MEMBERS_IN_OTHER_DCS, elsewhere));
+        }
+        d.memory.cluster = d.memory.cluster.seesLeader(d.seen);
+        return d.first(
+                () -> streamFrom(leader), () -> d.holdFor(SOON, Rule.LEADER_IN_OTHER_DCS, leader));
+    }
+
+    private @Nullable MemberName leaderElsewhere() {
+        return RecordCheck.inOtherDcs(d).stream()
+                .filter(name ->
+                        d.answerOf(name) instanceof PeerAnswer.Answered a && !a.inRecovery())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// The stream shows that the server of that leader still runs, even if its agent does not.
+    private @Nullable Decision streamsFromElsewhere() {
+        return d.memory.cluster.lastHealthy() == null
+                        && d.seen.postgres() instanceof LocalPostgres.Standby standby
+                        && standby.isStreaming()
+                        && standby.upstream() instanceof Upstream.Member source
+                        && view.member(source.name()) == null
+                ? d.holdFor(SOON, Rule.LEADER_IN_OTHER_DCS, source.name())
+                : null;
+    }
+
+    /// Commits may wait for this standby. A diverged one could confirm commits that it lacks.
+    private @Nullable Decision streamFrom(MemberName leader) {
+        ClusterRecord.Address address = record().members().get(leader);
+        if (address == null || address.connUrl() == null || d.seen.hasPrimaryData()) {
+            return start(Upstream.none());
+        }
+        Upstream source = new Upstream.Member(leader, address.connUrl());
+        Upstream present =
+                switch (d.seen.postgres()) {
+                    case LocalPostgres.Standby standby -> standby.upstream();
+                    case LocalPostgres.Starting starting -> starting.upstream();
+                    default -> Upstream.none();
+                };
+        if (source.equals(present)) {
+            return null;
+        }
+        if (!source.equals(d.seen.evidence().compared())) {
+            return d.said(new Decision.Compare(Rule.COMPARE_WITH_LEADER, source));
+        }
+        if (d.seen.evidence().divergence() instanceof Divergence.Diverged(String reason, _)) {
+            d.because("the data has diverged: " + reason);
+            return start(Upstream.none());
+        }
+        return d.seen.postgres().isUp() ? FollowerRules.repoint(d, source) : start(source);
+    }
+
+    /// The data of a primary stays as it is, because it may need a rewind first.
+    private @Nullable Decision start(Upstream from) {
+        if (d.seen.postgres().isUp() || d.seen.hasPrimaryData()) {
+            return null;
+        }
+        String problem = d.seen.failureOf(PostgresTask.StartStandby.class);
+        if (problem != null) {
+            return d.hold(Rule.START_FAILED, problem);
+        }
+        d.memory.agent = d.memory.agent.startsWithoutDcs();
+        return d.first(
+                () -> CommonRules.delayStart(d),
+                () -> d.startStandby(Rule.START_STANDBY, from, false, Upstreams.name(from)));
+    }
+}

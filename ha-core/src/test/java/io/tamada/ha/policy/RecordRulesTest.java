@@ -1,0 +1,261 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Answers.primaryAt;
+import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.Given.given;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Revision;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.Versioned;
+import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.port.Divergence;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/// What a member has recorded is checked against its DCS, its disk and the other members.
+class RecordRulesTest {
+
+    private static final Upstream B = Given.upstreamOf("b");
+    private static final Duration ALMOST_TTL = Given.TTL.minusSeconds(1);
+
+    private static Given emptied(Given member) {
+        return member.store(_ -> ClusterView.builder().member(Given.member("a").build()));
+    }
+
+    /// The standby of `b` starts, and finds the DCS empty.
+    private static Given stopped() {
+        return emptied(given().standbyDown()).started(ClusterRecord.of(given().without("c").view));
+    }
+
+    private static Upstream startsFrom(Given standby) {
+        return ((PostgresTask.StartStandby)
+                        standby.turn().never(Rule.CLAIM_CLUSTER).begun(Rule.START_STANDBY))
+                .upstream();
+    }
+
+    /// It has been started, and streams from `b`, which leads in another DCS.
+    private static Given streaming(Given standby) {
+        assertThat(startsFrom(standby.peer("b", primaryAt(1000)))).isEqualTo(B);
+        return standby.postgres(Given.streaming(1, 1000, B));
+    }
+
+    private static Given detached(Given standby) {
+        return standby.postgres(Given.standby(1, 1000, Upstream.none(), null));
+    }
+
+    private static Turn afterTtl(Given candidate) {
+        candidate.turn();
+        return candidate.later(Given.TTL).turn();
+    }
+
+    @Test
+    void it_streams_from_a_leader_in_another_dcs_for_as_long_as_that_runs() {
+        Given standby = streaming(stopped()).later(Duration.ofHours(1));
+        standby.turn().goes(Rule.ASK_RECORDS, Rule.ASK_MEMBERS, Rule.LEADER_IN_OTHER_DCS);
+        standby.silent("b").turn().holds(Rule.LEADER_IN_OTHER_DCS);
+    }
+
+    @Test
+    void it_takes_over_when_that_leader_has_been_gone_for_one_ttl() {
+        Given standby = detached(streaming(stopped()).later(Duration.ofHours(1))).silent("b");
+        standby.turn().passes(Rule.CLAIM_CLUSTER);
+        standby.later(ALMOST_TTL).turn().holds(Rule.DCS_OUTDATED);
+        standby.later(Duration.ofSeconds(1)).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void it_does_not_take_over_while_a_third_member_may_have_done_so_in_the_other_dcs() {
+        Given standby =
+                detached(streaming(stopped().started(ClusterRecord.of(given().view)))).silent("b");
+        afterTtl(standby).holds(Rule.DCS_OUTDATED).because("[b, c]");
+        standby.peer("c", standbyAt(900)).turn().holds(Rule.MEMBERS_IN_OTHER_DCS);
+        afterTtl(standby.store(v -> v.member(Given.member("c").build()))).passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void with_an_empty_dcs_only_a_recorded_synchronous_standby_does_without_the_leader() {
+        for (String synchronous : Set.of("a", "c")) {
+            Given standby =
+                    stopped()
+                            .config("synchronous_mode", true)
+                            .started(ClusterRecord.of(given().sync("b", synchronous, 0).view));
+            standby.turn().passes(Rule.CLAIM_CLUSTER).ends(Rule.START_STANDBY);
+            Turn turn = afterTtl(detached(standby));
+            assertThat(turn.rules().contains(Rule.WIN_RACE)).isEqualTo(synchronous.equals("a"));
+        }
+    }
+
+    @Test
+    void a_standby_that_was_started_without_the_dcs_connects_again() {
+        Turn turn =
+                detached(stopped())
+                        .peer("b", primaryAt(1000))
+                        .remember(m -> m.startedWithoutStore = true)
+                        .turn();
+        assertThat(turn.holds(Rule.LEADER_IN_OTHER_DCS).ordered(Rule.FOLLOW))
+                .isEqualTo(new PostgresOrder.Follow(B, false));
+    }
+
+    @Test
+    void diverged_data_does_not_connect() {
+        Given standby = stopped().peer("b", primaryAt(1000));
+        assertThat(startsFrom(standby.compared(new Divergence.Diverged("forked"))))
+                .isEqualTo(Upstream.none());
+    }
+
+    @Test
+    void another_members_claim_does_not_end_the_wait() {
+        streaming(stopped())
+                .store(v -> v.initialized(Given.SYSTEM))
+                .turn()
+                .holds(Rule.LEADER_IN_OTHER_DCS);
+    }
+
+    @Test
+    void a_leader_in_this_dcs_or_an_operator_ends_the_wait() {
+        streaming(stopped()).member("b", m -> m).leader("b").turn().never(Rule.ASK_RECORDS);
+        streaming(stopped()).failoverTo("a").turn().ends(Rule.PROMOTE);
+    }
+
+    @Test
+    void a_standby_cluster_and_a_paused_one_do_not_ask() {
+        stopped().standbyCluster().turn().never(Rule.ASK_RECORDS).passes(Rule.CLAIM_CLUSTER);
+        stopped().paused().turn().never(Rule.ASK_RECORDS).passes(Rule.CLAIM_CLUSTER);
+    }
+
+    @Test
+    void an_ordinary_failover_asks_for_no_record() {
+        Given standby = given();
+        standby.turn();
+        standby.nobodyLeads().turn().never(Rule.ASK_RECORDS);
+    }
+
+    @Test
+    void a_successor_that_has_not_published_its_position_yet_is_no_sign_of_a_restore() {
+        ClusterRecord record = ClusterRecord.of(given().sync("b", "c", 0).view);
+        ClusterView earlier = given().sync("c", "a", 0).optime(900).view;
+        var elected = new ClusterStatus.Reservation(Timeline.of(2), Given.C);
+
+        assertThat(record.contradicts(earlier)).isTrue();
+        assertThat(
+                        record.contradicts(
+                                earlier.toBuilder()
+                                        .status(earlier.status().withReservation(elected))
+                                        .build()))
+                .isFalse();
+    }
+
+    private static Given coldStart() {
+        Given standby = given().config("synchronous_mode", true).sync("b", "a", 0);
+        ClusterRecord own = ClusterRecord.of(standby.view);
+        standby.nobodyLeads().started(own).turn().holds(Rule.POSITION_IS_FINAL);
+        return standby;
+    }
+
+    @Test
+    void a_cold_start_waits_for_the_other_members_for_one_ttl_at_most() {
+        Given alone = coldStart();
+        alone.turn().holds(Rule.WAIT_FOR_MEMBERS).because("[b, c]");
+        alone.later(Given.TTL).turn().passes(Rule.WIN_RACE);
+
+        Given together = coldStart();
+        together.records.putAll(Map.of(Given.B, ClusterRecord.NONE, Given.C, ClusterRecord.NONE));
+        together.turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_later_sync_key_in_the_record_of_a_peer_counts_even_without_new_wal() {
+        Given standby = coldStart().peer("c", standbyAt(1000));
+        var later = new Versioned<>(SyncState.of(Given.B, Set.of(Given.C), 0), Revision.of(9));
+        standby.records.put(
+                Given.C,
+                ClusterRecord.of(standby.view)
+                        .seeing(standby.view.toBuilder().sync(later).build(), false));
+
+        afterTtl(standby).holds(Rule.DCS_OUTDATED).because("[b]");
+    }
+
+    private static Given formerPrimary() {
+        return emptied(given().down(ControlData.State.IN_PRODUCTION))
+                .peer("b", primaryAt(2000).timeline(2));
+    }
+
+    @Test
+    void a_former_primary_does_not_recover_while_another_leads_but_its_copy_does() {
+        formerPrimary()
+                .started(ClusterRecord.of(given().leader("a").view))
+                .turn()
+                .holds(Rule.LEADER_IN_OTHER_DCS);
+
+        Given original = given().leader("a").member("a", m -> m.apiUrl(Given.api("original")));
+        formerPrimary()
+                .started(ClusterRecord.of(original.view))
+                .turn()
+                .passes(Rule.CLAIM_CLUSTER)
+                .ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
+    }
+
+    @Test
+    void a_running_primary_takes_an_empty_dcs_only_with_most_members() {
+        for (boolean responds : Set.of(true, false)) {
+            Given primary = given().iLead().primary();
+            primary.turn();
+            if (responds) {
+                primary.peer("c", standbyAt(1000));
+            }
+            emptied(primary).turn().passes(responds ? Rule.RETAKE_LEASE : Rule.FENCE_WITHOUT_LEASE);
+        }
+    }
+
+    @Test
+    void data_that_has_lost_wal_is_compared_before_it_writes_any() {
+        for (String leader : new String[] {"a", null}) {
+            Given crashed =
+                    given().without("b")
+                            .without("c")
+                            .leader(leader)
+                            .down(ControlData.State.IN_PRODUCTION);
+            crashed.walEnd = Lsn.of(992);
+            crashed.turn()
+                    .passes(Rule.READ_WAL_END)
+                    .never(Rule.RECOVER_IN_SINGLE_USER_MODE)
+                    .ends(Rule.START_STANDBY);
+        }
+        Given whole = given().leader(null).down(ControlData.State.IN_PRODUCTION);
+        whole.walEnd = Lsn.of(1000);
+        whole.turn().ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
+    }
+
+    @Test
+    void a_restored_configuration_is_replaced_but_an_operators_undo_stands() {
+        ConfigDocument old = ConfigDocument.of(Map.of("ttl", 40));
+        for (int revision : Set.of(5, 7)) {
+            Given member = given();
+            ConfigDocument latest = member.observation().ownConfig();
+            ClusterView before = withConfig(member.view, old, 5);
+            ClusterRecord record =
+                    ClusterRecord.of(before).seeing(withConfig(before, latest, 6), false);
+            member.remember(m -> m.record = record)
+                    .store(_ -> withConfig(before, old, revision).toBuilder());
+
+            assertThat(member.turn().rules().contains(Rule.REPLACE_OLD_CONFIG))
+                    .isEqualTo(revision == 5);
+        }
+    }
+
+    private static ClusterView withConfig(ClusterView view, ConfigDocument config, int revision) {
+        return view.toBuilder().config(new Versioned<>(config, Revision.of(revision))).build();
+    }
+}

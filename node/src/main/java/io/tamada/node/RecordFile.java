@@ -1,0 +1,149 @@
+package io.tamada.node;
+
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.dcs.peer.RecordDocument;
+import io.tamada.ha.HaEvent;
+import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
+import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.limits.Input;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.port.PlatformThreads;
+import io.tamada.ha.port.internal.RecordStorage;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.os.ServerRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the [ClusterRecord] in the data directory, on a thread of its own.
+///
+/// The file names its member. A clone, a rewind or a backup brings that of another member, and a
+/// copy that runs under another scope or name was made on purpose: both ignore it.
+final class RecordFile implements RecordStorage, AutoCloseable {
+
+    private static final System.Logger LOG = System.getLogger(RecordFile.class.getName());
+
+    /// The interval for a record of which only the positions have changed, and after a failure.
+    private static final long REFRESH_SECONDS = 60;
+
+    private final Path dataDir;
+    private final Path file;
+    private final String scope;
+    private final MemberName name;
+    private final boolean unfinished;
+    private final Semaphore wakeUps = new Semaphore(0);
+    private volatile ClusterRecord latest = ClusterRecord.NONE;
+    private volatile boolean closed;
+    private boolean failed;
+
+    /// @param unfinished whether the data is that of an unfinished bootstrap, which begins a new
+    ///   cluster whatever its backup recorded
+    RecordFile(Path dataDir, String scope, MemberName name, boolean unfinished) {
+        this.dataDir = dataDir;
+        this.file = SideFile.CLUSTER_RECORD.of(dataDir);
+        this.scope = scope;
+        this.name = name;
+        this.unfinished = unfinished;
+    }
+
+    @Override
+    public ClusterRecord read() {
+        try {
+            Map<String, @Nullable Object> all = Json.parseObject(Input.text(file));
+            boolean own = scope.equals(all.get("scope")) && name.value().equals(all.get("name"));
+            return own && !unfinished
+                    ? RecordDocument.parse(all.get(RecordDocument.FIELD))
+                    : ClusterRecord.NONE;
+        } catch (NoSuchFileException _) {
+            return ClusterRecord.NONE;
+        } catch (IOException | JsonException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Ignoring {0} because it cannot be read: {1}",
+                    file,
+                    Errors.text(e));
+            return ClusterRecord.NONE;
+        }
+    }
+
+    @Override
+    public void keep(ClusterRecord record) {
+        boolean urgent = record.differsInSubstance(latest);
+        latest = record;
+        if (urgent) {
+            wakeUps.release();
+        }
+    }
+
+    /// Keeps the file up to date until closed.
+    void follow(HaNode node) {
+        // A task may have replaced the file, or held back a write.
+        Subscription events =
+                node.listen(event -> {
+                    if (event instanceof HaEvent.StateChanged || event instanceof HaEvent.Decided) {
+                        wakeUps.release();
+                    }
+                });
+        PlatformThreads.start(
+                "cluster-record",
+                () -> {
+                    try (events) {
+                        while (!closed) {
+                            write(node.status());
+                            boolean _ = wakeUps.tryAcquire(REFRESH_SECONDS, TimeUnit.SECONDS);
+                            wakeUps.drainPermits();
+                        }
+                    } catch (InterruptedException _) {
+                        Thread.currentThread().interrupt();
+                    }
+                });
+    }
+
+    private void write(HaStatus status) {
+        ClusterRecord record = latest;
+        boolean mayBeReplaced = status.task() != null && !status.postgres().isUp();
+        if (mayBeReplaced
+                || status.systemId() == null
+                || !status.systemId().equals(record.systemId())
+                || !Files.exists(dataDir.resolve("PG_VERSION"))
+                || ServerRecord.leadsElsewhere(dataDir)) {
+            return;
+        }
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("scope", scope);
+        all.put("name", name.value());
+        all.put(RecordDocument.FIELD, RecordDocument.of(record));
+        try {
+            boolean _ =
+                    DurableFiles.write(
+                            file, Json.compact(all) + "\n", DurableFiles.permissionsIn(dataDir));
+            failed = false;
+        } catch (IOException e) {
+            if (!failed) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "Failed to write {0}: {1}",
+                        file,
+                        e.toString());
+            }
+            failed = true;
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        wakeUps.release();
+    }
+}

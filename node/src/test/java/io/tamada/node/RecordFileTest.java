@@ -1,0 +1,70 @@
+package io.tamada.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.Json;
+import io.tamada.dcs.peer.RecordDocument;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.internal.ClusterRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RecordFileTest {
+
+    /// Users have files of this format, and members exchange it.
+    private static final String RECORD =
+            """
+            {"system_identifier":"7400000000000000001",\
+            "members":{"b":{"api_url":"http://b:8008/patroni","conn_url":"postgres://b:5432/postgres"}},\
+            "leader":"b","timeline":2,"optime":5000,"acknowledged_lsn":4000,\
+            "sync_leader":"b","sync_standbys":["a"],"quorum":0,\
+            "sync_write":"9#1f","replaced_sync_writes":["7#2e"],\
+            "config_write":"3#ab","replaced_config_writes":[]}\
+            """;
+
+    @TempDir private Path data;
+
+    private ClusterRecord read(String record, String scope, String name, boolean unfinished)
+            throws IOException {
+        Files.writeString(
+                data.resolve("tamada.cluster"),
+                "{\"scope\":\"demo\",\"name\":\"a\",\"record\":" + record + "}");
+        try (RecordFile file = new RecordFile(data, scope, MemberName.of(name), unfinished)) {
+            return file.read();
+        }
+    }
+
+    @Test
+    void aMemberReadsItsOwnRecord() throws IOException {
+        ClusterRecord record = read(RECORD, "demo", "a", false);
+
+        assertThat(record.progress().acknowledged()).isEqualTo(Lsn.of(4000));
+        assertThat(Json.compact(RecordDocument.of(record))).isEqualTo(RECORD);
+    }
+
+    @Test
+    void aCopyAndAnUnfinishedRestoreHaveNone() throws IOException {
+        assertThat(read(RECORD, "copy", "a", false)).isEqualTo(ClusterRecord.NONE);
+        assertThat(read(RECORD, "demo", "b", false)).isEqualTo(ClusterRecord.NONE);
+        assertThat(read(RECORD, "demo", "a", true)).isEqualTo(ClusterRecord.NONE);
+    }
+
+    @Test
+    void aDamagedRecordIsIgnored() throws IOException {
+        for (String damaged :
+                List.of(
+                        RECORD.substring(0, 80),
+                        "[]",
+                        RECORD.replace("5000", "-1"),
+                        RECORD.replace("\"quorum\":0", "\"quorum\":7"),
+                        RECORD.replace("[\"a\"]", "[1]"),
+                        RECORD.replace("\"leader\":\"b\"", "\"leader\":\"\""))) {
+            assertThat(read(damaged, "demo", "a", false)).as(damaged).isEqualTo(ClusterRecord.NONE);
+        }
+    }
+}

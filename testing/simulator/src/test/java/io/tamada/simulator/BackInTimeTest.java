@@ -1,0 +1,178 @@
+package io.tamada.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.simulator.fault.Fault;
+import io.tamada.simulator.invariant.Judgement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A DCS or a disk goes back in time. `a` is the first primary.
+@Tag("slow")
+class BackInTimeTest {
+
+    private static final Map<String, Object> STRICT =
+            Map.of("synchronous_mode", true, "synchronous_mode_strict", true);
+    private static final Map<String, Object> QUORUM =
+            Map.of("synchronous_mode", "quorum", "synchronous_mode_strict", true);
+    private static final Duration CYCLES = Duration.ofSeconds(25);
+    private static final Fault[] ALL_OFF = {off("a"), off("b"), off("c")};
+
+    private static Fault off(String member) {
+        return new Fault.PowerOff(member);
+    }
+
+    private static Scenario cluster(Variant variant, Map<String, Object> settings) {
+        return Scenario.of(
+                variant, Scenario.setup(List.of("a", "b", "c"), settings, Map.of(), false));
+    }
+
+    /// The story keeps every invariant, and breaks this one with each mutant.
+    private static void check(
+            Map<String, Object> settings,
+            Consumer<Scenario> story,
+            String invariant,
+            String... mutants) {
+        Scenario production = cluster(Variant.PRODUCTION, settings);
+        story.accept(production);
+        assertThat(production.broken()).isEmpty();
+        assertThat(production.recovers()).isTrue();
+        assertThat(production.broken()).isEmpty();
+
+        for (String mutant : mutants) {
+            Scenario mutated = cluster(Mutants.named(mutant), settings);
+            story.accept(mutated);
+            assertThat(mutated.broken()).as(mutant).contains(invariant);
+        }
+    }
+
+    /// The backup names `b`, and only `a` and `c` have the commits since.
+    private static void restoreAfterAChangeOfStandby(Scenario s) {
+        assertThat(s.dcs().sync().value().standbys()).hasToString("[b]");
+        s.happens(new Fault.BackUpStore(), off("b"));
+        s.passTtls(3);
+        s.happens(off("a"), off("c"), new Fault.RestoreStore());
+        s.passTtls(2);
+    }
+
+    @Test
+    void aFormerSynchronousStandbyLearnsFromAMemberThatStartsLater() {
+        check(
+                STRICT,
+                s -> {
+                    restoreAfterAChangeOfStandby(s);
+                    s.ends(off("b"));
+                    s.pass(Duration.ofSeconds(20));
+                    s.ends(off("c"));
+                    s.passTtls(4);
+                },
+                "NoConfirmedCommitLost",
+                "record-unsaved",
+                "record-unshared");
+    }
+
+    @Test
+    void anEmptyDcsDoesNotMakeAnAsynchronousStandbyACandidate() {
+        check(
+                STRICT,
+                s -> {
+                    s.happens(new Fault.StopStreaming("c"));
+                    s.pass(CYCLES);
+                    s.happens(ALL_OFF);
+                    s.happens(new Fault.RestoreStore());
+                    s.ends(off("c"));
+                    s.passTtls(6);
+                    assertThat(s.leaseHolder()).isNull();
+                    assertThat(s.alarm("c")).contains("[a, b]", "tamadactl failover");
+                },
+                "");
+    }
+
+    @Test
+    void aFormerPrimaryWithAnotherDcsDoesNotLeadAgain() {
+        check(
+                STRICT,
+                s -> {
+                    s.happens(off("a"));
+                    s.await("the failover", () -> s.postgres("b").isWritable());
+                    s.happens(new Fault.OtherStore("a"));
+                    s.ends(off("a"));
+                    s.passTtls(5);
+                },
+                "OneWritablePrimary",
+                "record-unsaved");
+    }
+
+    @Test
+    void aStandbyWithAnotherDcsKeepsConfirmingCommits() {
+        check(
+                STRICT,
+                s -> {
+                    s.happensFor(Duration.ofSeconds(1), off("b"));
+                    s.happens(off("c"), new Fault.OtherStore("b"));
+                    s.passTtls(5);
+                    assertThat(s.postgres("b").isStreaming()).isTrue();
+                    assertThat(s.alarm("b")).contains("same DCS");
+                },
+                "");
+    }
+
+    @Test
+    void aPrimaryWhoseDiskWasRolledBackDoesNotLead() {
+        for (int secondsOff : List.of(2, 2 * Scenario.TTL)) {
+            check(
+                    QUORUM,
+                    s -> {
+                        s.happens(new Fault.SnapshotDisk("a"));
+                        s.passTtls(1);
+                        s.happensFor(
+                                Duration.ofSeconds(secondsOff),
+                                new Fault.RollBackDisk("a"),
+                                off("b"),
+                                off("c"));
+                        s.passTtls(5);
+                    },
+                    "NoConfirmedCommitLost",
+                    "wal-end-unread");
+        }
+    }
+
+    @Test
+    void aRestoredConfigurationIsReplacedWithTheLatest() {
+        Scenario s = cluster(Variant.PRODUCTION, STRICT);
+        s.happens(new Fault.BackUpStore(), new Fault.Configure("maximum_lag_on_failover", 12345));
+        s.pass(CYCLES);
+        s.happensFor(CYCLES, ALL_OFF);
+        s.happens(new Fault.RestoreStore());
+        s.passTtls(4);
+
+        ClusterSettings settings = Judgement.settings(s.dcs());
+        assertThat(settings.maximumLagOnFailover()).isEqualTo(12345);
+        assertThat(s.isWrittenToSoon()).isTrue();
+    }
+
+    @Test
+    void aColdStartWithACurrentDcsNeedsNoParticularHost() {
+        for (Map<String, Object> mode : List.of(Map.<String, Object>of(), STRICT, QUORUM)) {
+            for (Fault lost : ALL_OFF) {
+                Scenario s = cluster(Variant.PRODUCTION, mode);
+                s.happens(ALL_OFF);
+                s.passTtls(2);
+                for (Fault other : ALL_OFF) {
+                    if (!other.equals(lost)) {
+                        s.ends(other);
+                    }
+                }
+                s.passTtls(2);
+
+                assertThat(s.isWrittenToSoon()).as("%s in %s", lost, mode).isTrue();
+                assertThat(s.broken()).isEmpty();
+            }
+        }
+    }
+}
