@@ -120,6 +120,9 @@ public final class DivergedWal {
                         : Lsn.of(Long.MAX_VALUE);
         for (LostCommits.Wal wal : branches) {
             Fork fork = fork(wal.timeline(), end, theirs, diverged);
+            if (fork == null && read != null && wal.timeline().equals(theirs.timeline())) {
+                fork = overwritten(new OverwrittenWal(data, source, address, wal), theirs, read);
+            }
             if (fork != null) {
                 try (LostCommits commits = LostCommits.after(fork, data, records, wal)) {
                     return keep(commits, mayBeAcknowledged(wal, fork));
@@ -127,6 +130,22 @@ public final class DivergedWal {
             }
         }
         return null;
+    }
+
+    /// A comparison that fails is no evidence, and must not block the repair of an ordinary
+    /// standby.
+    private static @Nullable Fork overwritten(
+            OverwrittenWal wal, SourceHistory theirs, ControlFile.Read control)
+            throws InterruptedException {
+        try {
+            return wal.fork(theirs.position(), control.pageSize());
+        } catch (IOException | SQLException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not compare the local WAL with that of the source: {0}",
+                    Errors.text(e));
+            return null;
+        }
     }
 
     private String systemId(@Nullable ControlData control, LostCommits.Wal wal) throws IOException {

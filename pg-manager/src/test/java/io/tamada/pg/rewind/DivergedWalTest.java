@@ -194,6 +194,31 @@ class DivergedWalTest {
         assertRowIsSaved(".lost");
     }
 
+    /// `two` goes on without a promotion, as a primary does that is started from a disk snapshot.
+    @Test
+    void aCloneSavesTheCommitsThatTheSourceHasWrittenOverOnTheSameTimeline() throws IOException {
+        one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
+        one.succeed(STOP);
+        two.succeed(STOP);
+        Files.delete(two.data().resolve("standby.signal"));
+        two.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+        assertThat(two.primary().server().timeline()).isEqualTo(Timeline.FIRST);
+        two.sql("CREATE TABLE public.other AS SELECT generate_series(1, 10000)");
+
+        one.succeed(reinit());
+
+        assertRowIsSaved(".lost");
+    }
+
+    @Test
+    void aCloneOfAStandbyThatIsOnlyBehindSavesNothing() throws IOException {
+        one.sql("CREATE TABLE public.later AS SELECT generate_series(1, 10000)");
+
+        two.succeed(new PostgresTask.Reinitialize(one.upstream(), false));
+
+        assertThat(folder.resolve("two.diverged")).doesNotExist();
+    }
+
     @Test
     void nothingIsDiscardedUntilThereIsAPlace() throws IOException {
         loseACommit();
