@@ -1,5 +1,8 @@
 package io.tamada.node.upgrade;
 
+import io.tamada.ha.port.internal.ServerAction;
+import java.util.function.Consumer;
+import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
@@ -57,6 +60,16 @@ public final class UpgradablePostgres extends RelayedPostgres implements Upgrade
             }
         }
         return super.look(by);
+    }
+
+    @Override
+    public Subscription onAction(Consumer<ServerAction> journal) {
+        Subscription ofServer = super.onAction(journal);
+        Subscription ofUpgrade = disk.onAction(journal);
+        return () -> {
+            ofUpgrade.close();
+            ofServer.close();
+        };
     }
 
     /// Whether the data directory may be probed. If that is unknown, a server must still be fenced.

@@ -18,8 +18,11 @@ import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes or moves a data directory for [DataStore]. Outside the directory it touches only what
@@ -78,6 +81,40 @@ public final class DataRemoval {
             }
         }
         return deleted;
+    }
+
+    /// @return the directories in which something was deleted
+    static List<String> free(Path wal, List<Path> tables) throws IOException {
+        Set<Path> changed = new LinkedHashSet<>();
+        if (!DataDirectory.isEmpty(wal)) {
+            FileTrees.deleteContent(wal);
+            changed.add(wal);
+        }
+        for (Path directory : tables) {
+            unlinkShared(directory, () -> changed.add(directory));
+        }
+        return changed.stream().map(Path::toString).toList();
+    }
+
+    private static void unlinkShared(Path path, Runnable deleted) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            FileTrees.each(path, entry -> unlinkShared(entry, deleted));
+        } else if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) && (Integer) Files.getAttribute(path, "unix:nlink") > 1) {
+            Files.delete(path);
+            deleted.run();
+        }
+    }
+
+    /// @return the moves of those that existed
+    static List<String> rename(List<Path> paths, UnaryOperator<Path> target) throws IOException {
+        List<String> moved = new ArrayList<>();
+        for (Path path : paths) {
+            if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+                DurableFiles.move(path, target.apply(path));
+                moved.add(path + " to " + target.apply(path));
+            }
+        }
+        return moved;
     }
 
     /// Deletes through the open directory, so that a mount on its path cannot redirect that.

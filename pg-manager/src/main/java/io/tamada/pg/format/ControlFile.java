@@ -78,7 +78,7 @@ public final class ControlFile {
     ///
     /// @throws IOException if that is not known within this time
     public @Nullable ControlData read(Duration atMost) throws IOException, InterruptedException {
-        ByteBuffer bytes = bytes();
+        ByteBuffer bytes = bytes(data);
         Decoded known = decoded;
         if (known != null && known.bytes().equals(bytes)) {
             return known.control();
@@ -149,7 +149,7 @@ public final class ControlFile {
     public @Nullable Read readAll(Duration atMost) throws IOException, InterruptedException {
         long end = System.nanoTime() + atMost.toNanos();
         while (true) {
-            ByteBuffer bytes = bytes();
+            ByteBuffer bytes = bytes(data);
             Read known = last;
             if (bytes == null) {
                 return null;
@@ -201,8 +201,19 @@ public final class ControlFile {
         return read;
     }
 
-    /// Returns null if the file is missing.
-    private @Nullable ByteBuffer bytes() throws IOException {
+    /// Reads the file of any data once, with the program of that data's version.
+    ///
+    /// @return the output lines by label
+    public static Map<String, String> readWith(Path program, DataDirectory data) throws IOException, InterruptedException {
+        CommandResult result = describe(new CommandRunner(), program.toString(), data.root());
+        if (!result.succeeded()) {
+            throw new IOException(result.problem("pg_controldata"));
+        }
+        return parse(result.out());
+    }
+
+    /// Returns the significant part of the file; null if the file is missing.
+    public static @Nullable ByteBuffer bytes(DataDirectory data) throws IOException {
         try (InputStream in = Files.newInputStream(data.file("global/pg_control"))) {
             return ByteBuffer.wrap(in.readNBytes(BYTES)).asReadOnlyBuffer();
         } catch (NoSuchFileException _) {

@@ -41,8 +41,13 @@ public final class FileTrees {
     public static void delete(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             deleteContent(path);
-            if (Files.exists(path.resolve("lost+found"))) {
-                return;
+            Path found = path.resolve("lost+found");
+            if (Files.exists(found, LinkOption.NOFOLLOW_LINKS)) {
+                if (Path.of(Mounts.of(path).point()).equals(path.toRealPath())) {
+                    return;
+                }
+                // It was copied from a mount point.
+                delete(found);
             }
         }
         Files.deleteIfExists(path);

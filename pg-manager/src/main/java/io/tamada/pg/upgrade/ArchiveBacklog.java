@@ -1,6 +1,7 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.os.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ final class ArchiveBacklog {
                 throw new IOException(
                         "the archiver does not catch up: " + count + " WAL files are waiting");
             }
-            Thread.sleep(POLL);
+            Wait.pause(POLL);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.os.FileTrees;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -131,7 +132,7 @@ final class Catalogs {
         } else if (Files.isDirectory(entry)) {
             header(out, DIRECTORY, entry);
             if (!EMPTIED.contains(name)) {
-                Trees.each(entry, inner -> pack(out, inner, stoppedAt));
+                FileTrees.each(entry, inner -> pack(out, inner, stoppedAt));
             }
         } else if (!relative.startsWith("pg_wal")
                 && !name.equals("pg_internal.init")

@@ -1,6 +1,9 @@
 package io.tamada.pg.upgrade;
 
+import io.tamada.pg.action.Action;
+import io.tamada.pg.action.Actions;
 import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
@@ -14,8 +17,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// The programs of one PostgreSQL version.
 record Installation(Path binDir) {
@@ -72,38 +77,38 @@ record Installation(Path binDir) {
 
     /// Returns the output of `pg_controldata` by label.
     Map<String, String> control(Path data) throws IOException, InterruptedException {
-        return ControlFile.parse(
-                run(command("pg_controldata", data.toString()).with("LC_ALL", "C")));
+        return ControlFile.readWith(binDir.resolve("pg_controldata"), new DataDirectory(data));
     }
 
     /// Kills the tools that run in one directory, and then the servers that they have started on
-    /// others.
-    static void kill(Path toolDirectory, Path... dataDirectories)
-            throws IOException, InterruptedException {
-        killIn(toolDirectory, WORKERS);
-        for (Path data : dataDirectories) {
-            killIn(data, ServerIdentity.PROGRAMS);
-        }
-        if (!new DataWriters(toolDirectory, RUNNER).kill()) {
-            throw new IOException(
-                    "a process that was started in " + toolDirectory + " cannot be killed");
+    /// another.
+    static void kill(Actions actions, Path toolDirectory, Path dataDirectory) throws IOException, InterruptedException {
+        DataWriters writers = new DataWriters(toolDirectory, RUNNER);
+        var _ = actions.perform(Action.KILL_UPGRADE_PROGRAMS, "they are left from an interrupted step in " + toolDirectory, () -> {
+            Set<OsProcess> found = new LinkedHashSet<>();
+            killIn(toolDirectory, WORKERS, found);
+            killIn(dataDirectory, ServerIdentity.PROGRAMS, found);
+            found.addAll(writers.alive());
+            boolean _ = writers.kill();
+            return found.stream().map(process -> Long.toString(process.pid())).distinct().toList();
+        });
+        for (List<OsProcess> left : List.of(OsProcess.workingIn(toolDirectory, WORKERS), OsProcess.workingIn(dataDirectory, ServerIdentity.PROGRAMS), writers.alive())) {
+            if (!left.isEmpty()) {
+                throw new IOException("process %s, which was started in %s, cannot be killed".formatted(left.getFirst().pid(), toolDirectory));
+            }
         }
     }
 
-    /// Searches again after each round, because a process may fork before it is killed.
-    private static void killIn(Path directory, Collection<String> programs)
-            throws IOException, InterruptedException {
-        for (List<OsProcess> left = OsProcess.workingIn(directory, programs);
-                !left.isEmpty();
-                left = OsProcess.workingIn(directory, programs)) {
+    /// Searches again after each round, because a process may fork before it is killed. Gives up
+    /// at one that survives.
+    private static void killIn(Path directory, Collection<String> programs, Set<OsProcess> found) throws InterruptedException {
+        for (List<OsProcess> left = OsProcess.workingIn(directory, programs); !left.isEmpty(); left = OsProcess.workingIn(directory, programs)) {
+            found.addAll(left);
             // On SIGQUIT a postmaster releases its shared memory.
             left.forEach(process -> process.signal(Signal.QUIT));
             for (OsProcess process : left) {
-                if (!process.awaitExit(Duration.ofMillis(200))
-                        && process.signal(Signal.KILL)
-                        && !process.awaitExit(Binaries.QUICK)) {
-                    throw new IOException(
-                            "process " + process.pid() + " in " + directory + " cannot be killed");
+                if (!process.awaitExit(Duration.ofMillis(200)) && process.signal(Signal.KILL) && !process.awaitExit(Binaries.QUICK)) {
+                    return;
                 }
             }
         }

@@ -1,6 +1,7 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.ha.upgrade.Stage;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
@@ -11,8 +12,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /// The upgraded data that a rollback keeps beside each directory.
-record KeptData(WorkFile work) {
+record KeptData(WorkFile work, DataStore store) {
     private static final System.Logger LOG = System.getLogger(KeptData.class.getName());
+    private static final String CANCELLED = "the rollback is cancelled";
 
     /// An upgrade that was resumed can be rolled back again.
     private static String name(String id, int number) {
@@ -56,7 +58,7 @@ record KeptData(WorkFile work) {
             Path location = link.getValue();
             if (link.getKey().matches("pg_tblspc/\\d+") && !location.toString().endsWith(id)) {
                 Path aside = Volume.at(location).kept(id);
-                if (Swap.vacate(location, work.to().version(), aside)) {
+                if (Swap.vacate(store, location, work.to().version(), aside)) {
                     Trees.link(data.next().resolve(link.getKey()), aside);
                 }
             }
@@ -64,9 +66,9 @@ record KeptData(WorkFile work) {
         Volume wal = work.wal();
         if (wal != null) {
             Swap.pointWal(data.next(), wal.kept(id));
-            Trees.move(wal.next(), wal.kept(id));
+            store.move(wal.next(), wal.kept(id), Swap.BACK);
         }
-        Trees.move(data.next(), data.kept(id));
+        store.move(data.next(), data.kept(id), Swap.BACK);
         LOG.log(System.Logger.Level.WARNING, "The upgraded data is kept in {0}", data.kept(id));
     }
 
@@ -74,13 +76,11 @@ record KeptData(WorkFile work) {
     void bringBack() throws IOException {
         for (Volume volume : work.volumes()) {
             Trees.create(volume.work(), volume.path());
-            Trees.move(volume.kept(work.keptAs()), volume.next());
+            store.move(volume.kept(work.keptAs()), volume.next(), CANCELLED);
         }
         for (Volume tablespace : work.tablespaces()) {
             Path aside = tablespace.kept(work.keptAs());
-            for (Path own : DataDirectory.entries(aside)) {
-                Trees.move(own, Trees.create(tablespace.path(), aside).resolve(own.getFileName()));
-            }
+            Trees.moveInto(store, DataDirectory.entries(aside), tablespace.path(), aside, CANCELLED);
             Files.deleteIfExists(aside);
         }
         for (Map.Entry<String, Path> link : work.links().entrySet()) {

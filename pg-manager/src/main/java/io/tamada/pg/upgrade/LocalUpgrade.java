@@ -1,9 +1,11 @@
 package io.tamada.pg.upgrade;
 
+import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.upgrade.DataOffer;
 import io.tamada.ha.upgrade.LocalState;
@@ -14,12 +16,20 @@ import io.tamada.ha.upgrade.UpgradeRecord.Checkpoint;
 import io.tamada.ha.upgrade.UpgradeRecord.Phase;
 import io.tamada.ha.upgrade.UpgradeRecord.Plan;
 import io.tamada.ha.upgrade.UpgradeRecord.Programs;
+import io.tamada.pg.action.Action;
+import io.tamada.pg.action.Actions;
 import io.tamada.pg.data.DataState;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.DataWriters;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.Wait;
+import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.ShellWords;
@@ -39,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +59,7 @@ public final class LocalUpgrade {
 
     private static final System.Logger LOG = System.getLogger(LocalUpgrade.class.getName());
     private static final Duration POLL = Duration.ofMillis(20);
-    private static final int FLUSH_POLLS = 100;
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration ARCHIVER_TIMEOUT = Duration.ofMinutes(1);
 
     /// The driver receives each chunk as text, and the agent's heap is small.
@@ -59,6 +70,10 @@ public final class LocalUpgrade {
     private final Supplier<ConfigDocument> postgresql;
     private final Path root;
     private final Map<Installation, Integer> versions = new ConcurrentHashMap<>();
+
+    /// The upgrade's own rules decide what happens in a pause.
+    private final Actions actions = new Actions(() -> false);
+
     private volatile @Nullable String checking;
 
     /// Creates the steps for one member.
@@ -75,9 +90,26 @@ public final class LocalUpgrade {
         this.postgresql = postgresql;
     }
 
-    private PostgresInstance instance() {
-        return PostgresInstance.detached(
-                ServerSettings.of(scope, name, postgresql.get(), ConfigDocument.EMPTY));
+    /// Reports each kill, move and deletion.
+    public Subscription onAction(Consumer<ServerAction> journal) {
+        return actions.reportTo(journal);
+    }
+
+    /// The settings change with the programs, and a component remembers much about its data. So
+    /// each step makes its own.
+    private ServerSettings settings() {
+        return ServerSettings.of(scope, name, postgresql.get(), ConfigDocument.EMPTY);
+    }
+
+    private DataStore store() {
+        return DataStore.of(settings(), actions);
+    }
+
+    private Logins logins() {
+        ServerSettings now = settings();
+        DataDirectory data = new DataDirectory(root);
+        Binaries binaries = new Binaries(() -> now);
+        return new Logins(() -> now, data, new Postmaster(data, binaries), binaries, new CommandRunner());
     }
 
     private @Nullable WorkFile recorded() throws IOException {
@@ -97,7 +129,7 @@ public final class LocalUpgrade {
         if (work != null) {
             return work;
         }
-        Installation own = programs(instance());
+        Installation own = programs(settings());
         return WorkFile.of(
                 Volume.at(root),
                 plan,
@@ -106,8 +138,8 @@ public final class LocalUpgrade {
                         : plan.from().binDir());
     }
 
-    static Installation programs(PostgresInstance instance) {
-        Path configured = instance.settings.binDir;
+    static Installation programs(ServerSettings settings) {
+        Path configured = settings.binDir;
         return new Installation(
                 configured != null
                         ? configured.toAbsolutePath()
@@ -136,13 +168,13 @@ public final class LocalUpgrade {
         LocalState.Work work = recorded == null ? null : recorded.summary();
         // Without an upgrade, unreadable data is a matter for the failover rules.
         SystemId id = inDcs || work != null ? new DataDirectory(root).systemId() : null;
-        if (id != null && !(instance().store.state() instanceof DataState.Filling)) {
+        if (id != null && !(DataState.read(settings()) instanceof DataState.Filling)) {
             return LocalState.of(work, id);
         }
         return new LocalState(
                 work,
                 null,
-                inDcs ? version(programs(instance())) : 0,
+                inDcs ? version(programs(settings())) : 0,
                 ChosenPrograms.cluster(Volume.at(root)),
                 null);
     }
@@ -160,7 +192,7 @@ public final class LocalUpgrade {
         WorkFile work = workFor(record.plan());
         Volume data = work.data();
         List<Path> places = new ArrayList<>();
-        if (!instance().store.state().isUnfinished()) {
+        if (!DataState.read(settings()).isUnfinished()) {
             places.add(root);
         }
         if (!work.summary().hasConsumedOldData()) {
@@ -199,8 +231,7 @@ public final class LocalUpgrade {
             Path binDir, Set<String> members, @Nullable String leaderUrl)
             throws InterruptedException {
         try {
-            return new UpgradeCheck(
-                            instance(),
+            return new UpgradeCheck(settings(), logins(), actions,
                             new Installation(binDir),
                             members,
                             hook() != null,
@@ -228,7 +259,7 @@ public final class LocalUpgrade {
 
     /// Removes the temporary cluster of a check whose agent was killed.
     public synchronized void tidy() throws IOException, InterruptedException {
-        UpgradeCheck.removeScratch(Volume.at(root));
+        UpgradeCheck.removeScratch(actions, Volume.at(root));
     }
 
     // ---- before the new primary starts
@@ -236,16 +267,14 @@ public final class LocalUpgrade {
     /// Creates the empty new cluster and lets the archiver catch up, while the old primary runs.
     public void prepare(Plan plan) throws IOException, SQLException, InterruptedException {
         WorkFile work = workFor(plan);
-        PostgresInstance instance = instance();
         work.enter(Stage.PREPARED);
-        Installation.kill(work.data().work(), work.data().next());
-        new Swap(work, instance).discardNew();
+        Installation.kill(actions, work.data().work(), work.data().next());
+        new Swap(work, store()).discardNew();
         Volume wal = work.wal();
         try (Connection connection =
-                Sql.open(instance.logins.local().withTimeout(Queries.TIMEOUT))) {
+                Sql.open(logins().local().withTimeout(Queries.TIMEOUT))) {
             work.installUser(
-                    NewCluster.create(
-                            instance,
+                    NewCluster.create(settings(),
                             connection,
                             plan.to(),
                             work.data().next(),
@@ -255,7 +284,7 @@ public final class LocalUpgrade {
         }
         work.enter(Stage.PREPARED);
         if (work.archives()) {
-            ArchiveBacklog.await(instance.data.walDirectory(), ARCHIVER_TIMEOUT);
+            ArchiveBacklog.await(new DataDirectory(root).walDirectory(), ARCHIVER_TIMEOUT);
         }
     }
 
@@ -288,12 +317,10 @@ public final class LocalUpgrade {
     /// Returns null unless the old data is in this state.
     private @Nullable Checkpoint lastCheckpoint(WorkFile work, ControlData.State clean)
             throws IOException, InterruptedException {
-        PostgresInstance instance = instance();
-        ControlData control =
-                work.oldId().equals(instance.data.systemId())
-                                && !instance.store.state().isUnfinished()
-                        ? instance.control.read(Binaries.QUICK)
-                        : null;
+        ServerSettings now = settings();
+        DataDirectory data = new DataDirectory(root);
+        ControlData control = work.oldId().equals(data.systemId()) && !DataState.read(now).isUnfinished()
+                ? new ControlFile(data, new Binaries(() -> now), new CommandRunner()).read(Binaries.QUICK) : null;
         return control != null && control.state() == clean
                 ? new Checkpoint(control.latestTimeline().value(), control.checkpoint())
                 : null;
@@ -318,7 +345,7 @@ public final class LocalUpgrade {
         beginBuilding(work);
         Installation programs = new Installation(Path.of(work.to().binDir()));
         long begun = System.nanoTime();
-        new PgUpgrade(instance(), Path.of(work.from().binDir()), programs, next, work.installUser())
+        new PgUpgrade(settings(), logins(), Path.of(work.from().binDir()), programs, next, work.installUser())
                 .convert();
         LOG.log(
                 System.Logger.Level.INFO,
@@ -355,7 +382,7 @@ public final class LocalUpgrade {
 
     /// Puts the new data in place of the old.
     public void swap() throws IOException {
-        new Swap(work(), instance()).forward();
+        new Swap(work(), store()).forward();
     }
 
     private @Nullable String hook() {
@@ -373,9 +400,8 @@ public final class LocalUpgrade {
         }
         Plan plan = record.plan();
         boolean back = record.phase() == Phase.REVERTING || record.phase() == Phase.ROLLED_BACK;
-        PostgresInstance instance = instance();
         CommandResult result =
-                instance.runner.run(
+                new CommandRunner().run(
                         Command.of(ShellWords.split(hook))
                                 .ofUser("upgrade hook")
                                 .plus(
@@ -388,7 +414,7 @@ public final class LocalUpgrade {
                                 .with(
                                         "UPGRADE_SYSTEM_ID",
                                         String.valueOf(back ? plan.oldId() : record.newId())),
-                        instance.settings.startTimeout);
+                        settings().startTimeout);
         if (result.succeeded()) {
             return;
         }
@@ -406,9 +432,8 @@ public final class LocalUpgrade {
     /// @throws IOException if the table files cannot be kept
     public void link(String primaryUrl) throws IOException, SQLException, InterruptedException {
         WorkFile work = work();
-        PostgresInstance instance = instance();
         requireParked(work, ControlData.State.SHUT_DOWN_IN_RECOVERY);
-        Path next = emptyNext(work, instance);
+        Path next = emptyNext(work);
         beginBuilding(work);
         Volume wal = work.wal();
         if (wal != null) {
@@ -416,7 +441,7 @@ public final class LocalUpgrade {
         }
         Catalogs catalogs = new Catalogs(work);
         try (RemoteSession primary =
-                instance.logins.open(UpgradeCheck.source(instance, primaryUrl))) {
+                logins().open(UpgradeCheck.source(logins(), primaryUrl))) {
             try (OutputStream file = catalogs.receive()) {
                 download(primary, file);
             }
@@ -462,8 +487,8 @@ public final class LocalUpgrade {
         } while (chunk.length == CHUNK);
     }
 
-    private Path emptyNext(WorkFile work, PostgresInstance instance) throws IOException {
-        new Swap(work, instance).discardNew();
+    private Path emptyNext(WorkFile work) throws IOException {
+        new Swap(work, store()).discardNew();
         for (Volume volume : work.volumes()) {
             Trees.create(volume.next(), root);
         }
@@ -474,16 +499,15 @@ public final class LocalUpgrade {
     /// usual.
     public void setAside(SystemId newId) throws IOException {
         WorkFile work = work();
-        PostgresInstance instance = instance();
         // What is set aside is deleted later, so it must be known to be the cluster's.
         String unknown =
                 new DataDirectory(root).systemId() == null
-                        ? instance.store.replacementObstacle()
+                        ? store().replacementObstacle()
                         : null;
         if (unknown != null) {
             throw new IOException(unknown);
         }
-        emptyNext(work, instance);
+        emptyNext(work);
         work.built(newId, "");
         work.enter(Stage.SWAPPING);
     }
@@ -499,24 +523,15 @@ public final class LocalUpgrade {
     ///
     /// @return the WAL position after it
     public String commit() throws SQLException, InterruptedException {
-        try (Connection connection = Sql.open(instance().logins.local())) {
+        try (Connection connection = Sql.open(logins().local())) {
             Sql.execute(connection, "SET synchronous_commit = local");
             // Replay reports the ends of records, so a position inside the commit record will do.
             String position =
                     Queries.text(
                             connection, "SELECT pg_current_wal_insert_lsn() + 1, txid_current()");
             // The WAL writer flushes such a commit within a few of its cycles.
-            for (int i = 0;
-                    i < FLUSH_POLLS
-                            && !"t"
-                                    .equals(
-                                            Sql.one(
-                                                    connection,
-                                                    "SELECT pg_current_wal_flush_lsn() >= "
-                                                            + Sql.literal(position)));
-                    i++) {
-                Thread.sleep(POLL);
-            }
+            String flushed = "SELECT pg_current_wal_flush_lsn() >= " + Sql.literal(position);
+            boolean _ = Wait.until(FLUSH_TIMEOUT, POLL, () -> "t".equals(Sql.one(connection, flushed)));
             return position;
         }
     }
@@ -525,12 +540,12 @@ public final class LocalUpgrade {
     ///
     /// @return what is left for the operator; empty for nothing
     public String analyze(Plan plan) throws IOException, SQLException, InterruptedException {
-        return new Statistics(instance()).rebuild(plan.to().version());
+        return new Statistics(settings(), logins()).rebuild(plan.to().version());
     }
 
     /// Frees the space of old data whose table files the new version uses.
     public void free() throws IOException {
-        new OldData(work()).free();
+        new OldData(work(), store()).free();
     }
 
     /// Deletes the old data and the record.
@@ -541,10 +556,10 @@ public final class LocalUpgrade {
         Catalogs.delete(root);
         WorkFile work = recorded();
         if (work != null && resumed && new DataDirectory(work.data().old()).systemId() != null) {
-            new OldData(work).retire();
+            new OldData(work, store()).retire();
         } else if (work != null) {
-            new OldData(work).delete();
-            work.remove();
+            new OldData(work, store()).delete("the upgrade is finished");
+            work.remove(store());
         }
     }
 
@@ -553,7 +568,7 @@ public final class LocalUpgrade {
         WorkFile work = recorded();
         ChosenPrograms.delete(Volume.at(root));
         if (work != null) {
-            new OldData(work).retire();
+            new OldData(work, store()).retire();
         }
     }
 
@@ -572,17 +587,23 @@ public final class LocalUpgrade {
             work.keptAs(kept);
             work.enter(Stage.RECOVERING);
         }
-        new KeptData(work).bringBack();
+        new KeptData(work, store()).bringBack();
     }
 
     /// Kills the tools of an interrupted step, and the server that they run on the new data.
     public void killTools() throws IOException, InterruptedException {
-        Installation.kill(Volume.at(root).work(), Volume.at(root).next());
+        Installation.kill(actions, Volume.at(root).work(), Volume.at(root).next());
     }
 
     /// Kills what an earlier agent has left writing to the data directory, such as a clone.
     public void killWriters() throws IOException, InterruptedException {
-        if (!instance().writers.kill()) {
+        DataWriters writers = new DataWriters(settings().dataDir, new CommandRunner());
+        var _ = actions.perform(Action.KILL_ORPHANED_PROGRAMS, "an upgrade replaces the data", () -> {
+            List<OsProcess> found = writers.alive();
+            boolean _ = writers.kill();
+            return found.stream().map(process -> Long.toString(process.pid())).toList();
+        });
+        if (!writers.alive().isEmpty()) {
             throw new IOException("a process that writes to " + root + " cannot be killed");
         }
     }
@@ -596,16 +617,16 @@ public final class LocalUpgrade {
         if (work.stage() == Stage.NONE) {
             work.enter(Stage.JOINED);
         }
-        new Swap(work, instance()).back();
+        new Swap(work, store()).back();
         if (record.isLossless() && name.equals(record.successor())) {
             announce(record);
         }
-        work.remove();
+        work.remove(store());
     }
 
     /// Deletes the work directories of an upgrade that has not changed the data.
     public void discard() throws IOException, InterruptedException {
         killTools();
-        work().remove();
+        work().remove(store());
     }
 }

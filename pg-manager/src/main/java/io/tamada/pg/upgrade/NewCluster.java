@@ -3,8 +3,9 @@ package io.tamada.pg.upgrade;
 import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Command;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ final class NewCluster {
     /// @param wal null to keep the WAL inside the data directory
     /// @return the role that owns the system catalogs
     static String create(
-            PostgresInstance instance,
+            ServerSettings settings,
             Connection old,
             UpgradeRecord.Programs programs,
             Path data,
@@ -97,7 +98,7 @@ final class NewCluster {
                         .plus(options)
                         .in(data.resolveSibling(".")));
         StringBuilder lines = new StringBuilder();
-        parameters(instance, old, programs, data)
+        parameters(settings, old, programs, data)
                 .forEach((name, value) ->
                         lines.append(name)
                                 .append(" = ")
@@ -108,21 +109,21 @@ final class NewCluster {
     }
 
     private static Map<String, String> parameters(
-            PostgresInstance instance, Connection old, UpgradeRecord.Programs programs, Path data)
+            ServerSettings settings, Connection old, UpgradeRecord.Programs programs, Path data)
             throws SQLException, InterruptedException {
         Map<String, String> values = new TreeMap<>();
         for (String name : SHARED) {
             values.put(name, setting(old, name));
         }
         if (PostgresVersions.halvesLocks(
-                Installation.major(instance.data.version()), programs.version())) {
+                Installation.major(new DataDirectory(settings.dataDir).version()), programs.version())) {
             values.compute(
                     "max_locks_per_transaction",
                     (_, locks) -> Long.toString(2 * Long.parseLong(locks)));
         }
 
         Map<String, String> configured =
-                Objects.requireNonNullElse(instance.settings.parameters.base(), Map.of());
+                Objects.requireNonNullElse(settings.parameters.base(), Map.of());
         for (String name : IF_KNOWN) {
             String value = Sql.one(old, "SELECT current_setting('" + name + "', true)");
             if (value == null) {

@@ -1,17 +1,18 @@
 package io.tamada.pg.upgrade;
 
+import io.tamada.pg.action.Action;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.internal.SideFile;
-import io.tamada.pg.os.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 /// The data of the old version after the swap. None of this needs a running server.
-record OldData(WorkFile work) {
+record OldData(WorkFile work, DataStore store) {
     private static final System.Logger LOG = System.getLogger(OldData.class.getName());
 
     private Path wal() throws IOException {
@@ -23,23 +24,12 @@ record OldData(WorkFile work) {
     /// table files, which would outlive a `DROP TABLE`.
     void free() throws IOException {
         saveUnarchived();
-        FileTrees.each(wal(), Trees::delete);
-        unlinkShared(work.data().old().resolve("base"));
+        List<Path> tables = new ArrayList<>(List.of(work.data().old().resolve("base")));
         for (Volume tablespace : work.tablespaces()) {
-            unlinkShared(tablespace.old());
-            for (Path own : Trees.ofVersion(tablespace.path(), work.from().version())) {
-                unlinkShared(own);
-            }
+            tables.add(tablespace.old());
+            tables.addAll(Trees.ofVersion(tablespace.path(), work.from().version()));
         }
-    }
-
-    private static void unlinkShared(Path path) throws IOException {
-        if (Trees.isDirectory(path)) {
-            Trees.each(path, OldData::unlinkShared);
-        } else if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
-                && (Integer) Files.getAttribute(path, "unix:nlink") > 1) {
-            Files.delete(path);
-        }
+        store.free(wal(), tables, "it cannot start again");
     }
 
     /// The archive may belong to the new version by now, so only an operator can deliver these.
@@ -48,9 +38,7 @@ record OldData(WorkFile work) {
         Path saved =
                 SideFile.OLD_VERSIONS_WAL.of(
                         Objects.requireNonNullElse(work.wal(), work.data()).path(), work.id());
-        for (Path file : files) {
-            Trees.move(file, Trees.create(saved, wal()).resolve(file.getFileName()));
-        }
+        Trees.moveInto(store, files, saved, wal(), "this WAL was not archived");
         if (!files.isEmpty()) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -60,39 +48,38 @@ record OldData(WorkFile work) {
     }
 
     /// Deletes the old version.
-    void delete() throws IOException {
+    void delete(String why) throws IOException {
         saveUnarchived();
         LOG.log(
                 System.Logger.Level.WARNING,
                 "Deleting the data of version {0} in {1}",
                 work.from().version(),
                 work.data().old());
+        List<Path> paths = new ArrayList<>();
         for (Volume tablespace : work.tablespaces()) {
-            for (Path own : Trees.ofVersion(tablespace.path(), work.from().version())) {
-                Trees.delete(own);
-            }
+            paths.addAll(Trees.ofVersion(tablespace.path(), work.from().version()));
         }
-        for (Volume volume : work.volumes()) {
-            Trees.delete(volume.old());
-        }
+        work.volumes().forEach(volume -> paths.add(volume.old()));
+        store.delete(Action.DELETE_OLD_VERSION, why, paths);
     }
 
     /// Ends the upgrade on this member without deleting anything. The record goes last.
     void retire() throws IOException {
+        String why = "the upgrade ends, but the old version may have commits that no other data has";
         String id = work.id();
         while (Trees.exists(SideFile.RETIRED.of(work.data().path(), id))) {
             id += "_";
         }
         for (Map.Entry<String, Path> link : work.links().entrySet()) {
             Volume volume = Volume.at(link.getValue());
-            Trees.move(volume.work(), SideFile.RETIRED.of(volume.path(), id));
+            store.move(volume.work(), SideFile.RETIRED.of(volume.path(), id), why);
             Path moved = SideFile.RETIRED.of(volume.path(), id).resolve(volume.old().getFileName());
             Path own = work.data().old().resolve(link.getKey());
             if (Files.isSymbolicLink(own) && Trees.exists(moved)) {
                 Trees.link(own, moved);
             }
         }
-        Trees.move(work.data().work(), SideFile.RETIRED.of(work.data().path(), id));
+        store.move(work.data().work(), SideFile.RETIRED.of(work.data().path(), id), why);
         LOG.log(
                 System.Logger.Level.WARNING,
                 "What is left of version {0} is kept in {1}",

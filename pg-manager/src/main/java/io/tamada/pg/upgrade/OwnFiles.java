@@ -3,6 +3,7 @@ package io.tamada.pg.upgrade;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.os.FileTrees;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ final class OwnFiles {
     private static void share(Path from, Path to) throws IOException {
         if (Trees.isDirectory(from)) {
             Trees.create(to, from);
-            Trees.each(from, entry -> share(entry, to.resolve(entry.getFileName())));
+            FileTrees.each(from, entry -> share(entry, to.resolve(entry.getFileName())));
             DurableFiles.sync(to);
         } else if (Files.isSymbolicLink(from)) {
             Files.createSymbolicLink(to, Files.readSymbolicLink(from));

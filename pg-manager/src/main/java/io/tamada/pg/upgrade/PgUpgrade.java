@@ -1,10 +1,13 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.ScratchDirectory;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.SessionOptions;
 import java.io.IOException;
@@ -29,7 +32,9 @@ final class PgUpgrade {
     /// data.
     private static final String NO_WORKERS = "-c max_worker_processes=0";
 
-    private final PostgresInstance instance;
+    private final ServerSettings settings;
+    private final Logins logins;
+    private final DataDirectory data;
     private final Path oldBinDir;
     private final Installation programs;
     private final Path next;
@@ -38,12 +43,14 @@ final class PgUpgrade {
     /// @param next the empty new cluster
     /// @param user the role that owns the system catalogs
     PgUpgrade(
-            PostgresInstance instance,
+            ServerSettings settings, Logins logins,
             Path oldBinDir,
             Installation programs,
             Path next,
             String user) {
-        this.instance = instance;
+        this.settings = settings;
+ this.logins = logins;
+ data = new DataDirectory(settings.dataDir);
         this.oldBinDir = oldBinDir;
         this.programs = programs;
         this.next = next;
@@ -52,12 +59,12 @@ final class PgUpgrade {
 
     /// Checks the running server.
     void check() throws IOException, InterruptedException {
-        ServerAddress address = instance.logins.localAddress(true);
+        ServerAddress address = logins.localAddress(true);
         // The new server gets the next port, because both numbers must differ.
         int port = address.firstPort();
         try (ToolLogin login =
-                instance.logins.forTool(
-                        address, instance.settings.superuser, instance.settings.database)) {
+                logins.forTool(
+                        address, settings.superuser, settings.database)) {
             run(
                     command(
                                     login.directory(),
@@ -73,23 +80,23 @@ final class PgUpgrade {
     /// flush.
     void convert() throws IOException, InterruptedException {
         // The options pass through a shell, so they name only files with plain names.
-        Path directory = Files.createTempDirectory("tamada-");
-        try {
+        try (ScratchDirectory scratch = ScratchDirectory.create("tamada-")) {
+ Path directory = scratch.path();
             Path hba = Files.writeString(directory.resolve("pg_hba.conf"), "local all all trust\n");
             Path conf =
                     Files.writeString(
                             directory.resolve("postgresql.conf"),
                             "include "
-                                    + ConfigFiles.quoted(instance.files.conf().toString())
+                                    + ConfigFiles.quoted(new ConfigFiles(() -> settings, data).conf().toString())
                                     + "\n");
             // Without a command the server keeps its WAL, and its shutdowns wait for no archiver.
             String noArchiver =
                     " -c archive_command="
-                            + (instance.data.version().atLeast(150_000)
+                            + (data.version().atLeast(150_000)
                                     ? " -c archive_library="
                                     : "");
             String noTriggers =
-                    SessionOptions.againstTriggers(instance.data.version().number(), true);
+                    SessionOptions.againstTriggers(data.version().number(), true);
             run(
                     command(
                             directory,
@@ -106,8 +113,6 @@ final class PgUpgrade {
                                     + " -c max_logical_replication_workers=0 "
                                     + NO_WORKERS,
                             "--new-options=" + NO_WORKERS + noTriggers));
-        } finally {
-            Trees.delete(directory);
         }
     }
 
@@ -119,7 +124,7 @@ final class PgUpgrade {
                         "--socketdir=" + sockets,
                         "--old-bindir=" + oldBinDir,
                         "--new-bindir=" + programs.binDir(),
-                        "--old-datadir=" + instance.data.root(),
+                        "--old-datadir=" + data.root(),
                         "--new-datadir=" + next)
                 .plus(List.of(more))
                 .in(next.resolveSibling("."));

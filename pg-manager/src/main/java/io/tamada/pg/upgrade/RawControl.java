@@ -1,9 +1,9 @@
 package io.tamada.pg.upgrade;
 
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
@@ -15,21 +15,17 @@ final class RawControl {
     /// The name that `pg_upgrade` gives the file, so that the old data cannot be started.
     static final String DISABLED = FILE + ".old";
 
-    /// The significant part of the file.
-    private static final int BYTES = 512;
-
     private RawControl() {}
 
     /// Returns the content as text; empty if the file is missing.
     static String of(Path data) throws IOException {
-        return HexFormat.of().formatHex(read(data));
+        ByteBuffer bytes = ControlFile.bytes(new DataDirectory(data));
+        if (bytes == null) {
+            return "";
+        }
+        byte[] content = new byte[bytes.remaining()];
+        bytes.get(content);
+        return HexFormat.of().formatHex(content);
     }
 
-    private static byte[] read(Path data) throws IOException {
-        try (InputStream in = Files.newInputStream(data.resolve(FILE))) {
-            return in.readNBytes(BYTES);
-        } catch (NoSuchFileException e) {
-            return new byte[0];
-        }
-    }
 }

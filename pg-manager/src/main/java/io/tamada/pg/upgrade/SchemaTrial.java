@@ -1,7 +1,8 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.login.ToolLogin;
+import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +31,7 @@ final class SchemaTrial {
     /// @param sockets where the temporary server listens, and trusts `user`
     /// @return the first distinct errors
     static List<String> errors(
-            PostgresInstance instance,
+            ServerSettings settings, Logins logins,
             Installation programs,
             Path dump,
             Path sockets,
@@ -39,10 +40,10 @@ final class SchemaTrial {
             throws IOException, InterruptedException {
         progress.accept("reading the schema");
         try (ToolLogin login =
-                instance.logins.forTool(
-                        instance.logins.localAddress(instance.logins.usesSocket()),
-                        instance.settings.superuser,
-                        instance.settings.database)) {
+                logins.forTool(
+                        logins.localAddress(logins.usesSocket()),
+                        settings.superuser,
+                        settings.database)) {
             Installation.run(
                     programs.command(
                                     "pg_dumpall",

@@ -1,7 +1,8 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.login.Logins;
 import io.tamada.pg.login.ToolLogin;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Rebuilds the planner statistics that `pg_upgrade` has not carried over.
-record Statistics(PostgresInstance instance) {
+record Statistics(ServerSettings settings, Logins logins) {
 
     /// Neither `vacuumdb --all` nor autovacuum visits partitioned or foreign tables.
     private static final String UNANALYZED =
@@ -18,7 +19,7 @@ record Statistics(PostgresInstance instance) {
 
     /// Returns what is left for the operator; empty for nothing.
     String rebuild(int version) throws IOException, SQLException, InterruptedException {
-        Sql.Target local = instance.logins.local().withTimeout(Queries.TIMEOUT);
+        Sql.Target local = logins.local().withTimeout(Queries.TIMEOUT);
         vacuumdb(
                 "--maintenance-db=",
                 local.database(),
@@ -56,10 +57,10 @@ record Statistics(PostgresInstance instance) {
 
     private void vacuumdb(String option, String database, List<String> arguments)
             throws IOException, InterruptedException {
-        Sql.Target local = instance.logins.local();
-        try (ToolLogin login = instance.logins.forTool(local.address(), local.role(), database)) {
+        Sql.Target local = logins.local();
+        try (ToolLogin login = logins.forTool(local.address(), local.role(), database)) {
             Installation.run(
-                    LocalUpgrade.programs(instance)
+                    LocalUpgrade.programs(settings)
                             .command("vacuumdb", "--no-password", option + login.conninfo())
                             .plus(arguments)
                             .with(login.environment())

@@ -2,8 +2,8 @@ package io.tamada.pg.upgrade;
 
 import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
@@ -20,10 +20,11 @@ import java.util.regex.Pattern;
 
 /// Checks that the directories can be exchanged, and that every volume has room for the whole plan.
 ///
+/// @param local the login to the running server
 /// @param from the major version of the data
 /// @param to the new major version
 /// @param remarks receives the findings
-record StorageCheck(PostgresInstance instance, int from, int to, List<Remark> remarks) {
+record StorageCheck(DataDirectory cluster, Sql.Target local, int from, int to, List<Remark> remarks) {
     private static final String MANUALLY = "use the manual procedure";
     private static final long MEGABYTE = 1 << 20;
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
@@ -42,9 +43,9 @@ record StorageCheck(PostgresInstance instance, int from, int to, List<Remark> re
     }
 
     void checkDirectories() throws IOException {
-        Volume data = Volume.at(instance.data.root());
+        Volume data = Volume.at(cluster.root());
         requireReplaceable(data);
-        for (Map.Entry<String, Path> link : instance.data.links().entrySet()) {
+        for (Map.Entry<String, Path> link : cluster.links().entrySet()) {
             Volume volume = Volume.at(link.getValue());
             if (volume.path().toRealPath().startsWith(data.path().toRealPath())) {
                 problem(
@@ -140,11 +141,11 @@ record StorageCheck(PostgresInstance instance, int from, int to, List<Remark> re
     ///
     /// @param cloned whether this member is certain to be cloned
     Space checkSpace(Connection server, boolean cloned) throws IOException, SQLException {
-        FileStore data = Files.getFileStore(instance.data.root());
-        FileStore wal = Files.getFileStore(instance.data.walDirectory());
+        FileStore data = Files.getFileStore(cluster.root());
+        FileStore wal = Files.getFileStore(cluster.walDirectory());
         long catalogs =
                 Queries.inEachDatabase(
-                                instance.logins.local().withTimeout(Queries.TIMEOUT),
+                                local,
                                 "SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace AND relkind = 'r' AND relname <> 'pg_largeobject'")
                         .entrySet()
                         .stream()
@@ -166,7 +167,7 @@ record StorageCheck(PostgresInstance instance, int from, int to, List<Remark> re
         Map<FileStore, Long> copy = new LinkedHashMap<>();
         long dataBytes = 0;
         for (String oid : Queries.column(server, "SELECT oid FROM pg_tablespace")) {
-            Path link = instance.data.file("pg_tblspc/" + oid);
+            Path link = cluster.file("pg_tblspc/" + oid);
             long bytes = number(server, "SELECT pg_tablespace_size(" + oid + "::oid)");
             copy.merge(Files.exists(link) ? Files.getFileStore(link) : data, bytes, Long::sum);
             dataBytes += bytes;

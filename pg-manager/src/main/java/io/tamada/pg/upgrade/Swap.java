@@ -3,13 +3,16 @@ package io.tamada.pg.upgrade;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.upgrade.Stage;
 import io.tamada.ha.upgrade.UpgradeRecord;
+import io.tamada.pg.action.Action;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.RuntimeFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,42 +21,43 @@ import org.jspecify.annotations.Nullable;
 final class Swap {
 
     private static final System.Logger LOG = System.getLogger(Swap.class.getName());
+    private static final String FORWARD = "the new version takes the place of the old";
+    static final String BACK = "the upgrade is rolled back";
+
 
     private final WorkFile work;
-    private final PostgresInstance instance;
+    private final DataStore store;
     private final Volume data;
 
-    Swap(WorkFile work, PostgresInstance instance) {
+    Swap(WorkFile work, DataStore store) {
         this.work = work;
-        this.instance = instance;
-        data = work.data();
+        this.store = store;
+data = work.data();
     }
 
     /// Deletes an incomplete new version. Its tablespace directories exist only from
     /// [Stage#BUILDING] on.
     void discardNew() throws IOException {
-        for (Volume volume : work.volumes()) {
-            Trees.delete(volume.next());
-        }
+        List<Path> paths = new ArrayList<>();
+        work.volumes().forEach(volume -> paths.add(volume.next()));
         if (!work.stage().isUnchanged()) {
             for (Volume tablespace : work.tablespaces()) {
-                for (Path own : Trees.ofVersion(tablespace.path(), work.to().version())) {
-                    Trees.delete(own);
-                }
+                paths.addAll(Trees.ofVersion(tablespace.path(), work.to().version()));
             }
         }
+        store.delete(Action.DELETE_NEW_VERSION, "no server has run on it", paths);
     }
 
     /// Puts the new data in place, and the old data aside.
     void forward() throws IOException {
         if (work.isLinked() && Trees.exists(data.next())) {
-            Trees.move(
-                    data.path().resolve(RawControl.FILE), data.path().resolve(RawControl.DISABLED));
+            store.move(
+                    data.path().resolve(RawControl.FILE), data.path().resolve(RawControl.DISABLED), FORWARD);
         }
         for (Volume volume : work.volumes()) {
             if (Trees.exists(volume.next())) {
-                Trees.move(volume.path(), volume.old());
-                Trees.move(volume.next(), volume.path());
+                store.move(volume.path(), volume.old(), FORWARD);
+                store.move(volume.next(), volume.path(), FORWARD);
             }
         }
         Volume wal = work.wal();
@@ -62,7 +66,7 @@ final class Swap {
             pointWal(data.path(), Objects.requireNonNull(work.links().get("pg_wal")));
         }
         for (Volume tablespace : work.tablespaces()) {
-            vacate(tablespace.path(), work.from().version(), tablespace.old());
+            vacate(store, tablespace.path(), work.from().version(), tablespace.old());
         }
         use(work.to(), work.newId());
         work.enter(Stage.SWAPPED);
@@ -78,29 +82,24 @@ final class Swap {
     /// point it stays.
     ///
     /// @return false if it stays
-    static boolean vacate(Path location, int version, Path aside) throws IOException {
-        for (Path own : Trees.ofVersion(location, version)) {
-            try {
-                Trees.move(own, Trees.create(aside, location).resolve(own.getFileName()));
-            } catch (FileSystemException e) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "{0} stays in place, where it prevents a clone: {1}",
-                        own,
-                        e.toString());
-                return false;
-            }
+    static boolean vacate(DataStore store, Path location, int version, Path aside) throws IOException {
+        List<Path> own = Trees.ofVersion(location, version);
+        try {
+            Trees.moveInto(store, own, aside, location, "a clone needs the location empty");
+            return true;
+        } catch (FileSystemException e) {
+            LOG.log(System.Logger.Level.WARNING, "{0} stays in place, where it prevents a clone: {1}", own.getFirst(), e.toString());
+            return false;
         }
-        return true;
     }
 
     /// Makes the next server a new one to the agent and the lease guard.
     private void use(UpgradeRecord.Programs programs, @Nullable SystemId cluster)
             throws IOException {
         ChosenPrograms.write(data, programs, work.to().version(), cluster);
-        Files.deleteIfExists(RuntimeFiles.server(instance.data.root()));
+        Files.deleteIfExists(RuntimeFiles.server(store.directory().root()));
         // A clone keeps the WAL and the tablespaces where they were.
-        instance.store.keepOnlyLinks(Integer.toString(programs.version()), work.links());
+        store.keepOnlyLinks(Integer.toString(programs.version()), work.links());
     }
 
     /// Returns to the old version. Upgraded data on which a server has run is kept. If it shares
@@ -111,7 +110,7 @@ final class Swap {
             return;
         }
         if (work.stage() == Stage.RECOVERING) {
-            new KeptData(work).bringBack();
+            new KeptData(work, store).bringBack();
         }
         if (work.stage() == Stage.SWAPPING) {
             forward();
@@ -125,18 +124,18 @@ final class Swap {
             for (Volume volume : work.volumes()) {
                 Trees.create(volume.work(), volume.path());
                 if (!Trees.exists(volume.next())) {
-                    Trees.move(volume.path(), volume.next());
+                    store.move(volume.path(), volume.next(), BACK);
                 }
             }
         }
         work.enter(Stage.RESTORING);
         if (work.keepsNew()) {
-            new KeptData(work).keep();
+            new KeptData(work, store).keep();
         } else {
             discardNew();
         }
         if (work.keepsNew() && work.isLinked()) {
-            new OldData(work).delete();
+            new OldData(work, store).delete("the new version has run on its table files");
         } else {
             restoreOld();
         }
@@ -148,20 +147,15 @@ final class Swap {
 
     private void restoreOld() throws IOException {
         for (Volume volume : work.volumes()) {
-            Trees.move(volume.old(), volume.path());
+            store.move(volume.old(), volume.path(), BACK);
         }
         Path wal = work.links().get("pg_wal");
         if (wal != null) {
             pointWal(data.path(), wal);
         }
         for (Volume tablespace : work.tablespaces()) {
-            for (Path own : DataDirectory.entries(tablespace.old())) {
-                Trees.move(
-                        own,
-                        Trees.create(tablespace.path(), tablespace.old())
-                                .resolve(own.getFileName()));
-            }
+            Trees.moveInto(store, DataDirectory.entries(tablespace.old()), tablespace.path(), tablespace.old(), BACK);
         }
-        Trees.move(data.path().resolve(RawControl.DISABLED), data.path().resolve(RawControl.FILE));
+        store.move(data.path().resolve(RawControl.DISABLED), data.path().resolve(RawControl.FILE), BACK);
     }
 }

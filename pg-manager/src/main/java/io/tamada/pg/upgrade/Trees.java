@@ -1,10 +1,9 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.DataDirectory;
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -39,10 +38,10 @@ final class Trees {
         return directory;
     }
 
-    /// Renames durably. Does nothing if the source is missing.
-    static void move(Path from, Path to) throws IOException {
-        if (exists(from)) {
-            DurableFiles.move(from, to);
+    /// Moves entries into a directory, which is created like another if there are any.
+    static void moveInto(DataStore store, List<Path> entries, Path directory, Path like, String why) throws IOException {
+        if (!entries.isEmpty()) {
+            store.moveInto(entries, create(directory, like), why);
         }
     }
 
@@ -50,30 +49,7 @@ final class Trees {
     static void link(Path link, Path target) throws IOException {
         Path temporary = link.resolveSibling("." + link.getFileName());
         Files.deleteIfExists(temporary);
-        move(Files.createSymbolicLink(temporary, target), link);
-    }
-
-    static void delete(Path path) throws IOException {
-        if (isDirectory(path)) {
-            each(path, Trees::delete);
-        }
-        Files.deleteIfExists(path);
-    }
-
-    /// An action on a file.
-    interface Visitor {
-        void visit(Path entry) throws IOException;
-    }
-
-    /// Visits the entries of a directory without holding them in memory; there may be millions.
-    static void each(Path directory, Visitor visitor) throws IOException {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-            for (Path entry : entries) {
-                visitor.visit(entry);
-            }
-        } catch (DirectoryIteratorException e) {
-            throw new IOException("could not list " + directory, e);
-        }
+        DurableFiles.move(Files.createSymbolicLink(temporary, target), link);
     }
 
     /// Returns the subdirectories of a tablespace location that belong to a major version.

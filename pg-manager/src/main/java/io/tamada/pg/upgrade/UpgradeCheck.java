@@ -5,15 +5,24 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.upgrade.MemberCheck;
 import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.ha.upgrade.UpgradeRecord;
+import io.tamada.pg.action.Actions;
 import io.tamada.pg.archive.Archive;
-import io.tamada.pg.instance.PostgresInstance;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.DetachedLauncher;
+import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.ScratchDirectory;
 import io.tamada.pg.os.Signal;
+import io.tamada.pg.os.Wait;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ReplicaMethod;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -62,11 +71,15 @@ final class UpgradeCheck {
                     "pg_basebackup",
                     "pg_rewind",
                     "pg_waldump");
+    private static final Duration POLL = Duration.ofMillis(20);
     private static final String MANUALLY = "use the manual procedure";
     private static final Pattern SYNC_COUNT =
             Pattern.compile("(?i)\\s*(?:first|any)?\\s*(\\d{1,9})\\s*\\(");
 
-    private final PostgresInstance instance;
+    private final ServerSettings settings;
+    private final Logins logins;
+    private final Actions actions;
+    private final DataDirectory cluster;
     private final Installation old;
     private final Installation programs;
     private final Set<String> members;
@@ -81,14 +94,17 @@ final class UpgradeCheck {
     private boolean delayed;
 
     UpgradeCheck(
-            PostgresInstance instance,
+            ServerSettings settings, Logins logins, Actions actions,
             Installation programs,
             Set<String> members,
             boolean hasHook,
             Consumer<String> progress) {
         this.progress = progress;
-        this.instance = instance;
-        this.old = LocalUpgrade.programs(instance);
+        this.settings = settings;
+ this.logins = logins;
+ this.actions = actions;
+ cluster = new DataDirectory(settings.dataDir);
+        this.old = LocalUpgrade.programs(settings);
         this.programs = programs;
         this.members = members;
         this.hasHook = hasHook;
@@ -102,7 +118,7 @@ final class UpgradeCheck {
     MemberCheck run(@Nullable String leaderUrl) throws InterruptedException {
         checkPrograms();
         boolean runnable = remarks.isEmpty();
-        StorageCheck storage = new StorageCheck(instance, from, to, remarks);
+        StorageCheck storage = new StorageCheck(cluster, local(), from, to, remarks);
         attempt("the directories cannot be checked", storage::checkDirectories);
         attempt("the unarchived WAL cannot be checked", this::checkSpool);
         attempt(
@@ -144,7 +160,7 @@ final class UpgradeCheck {
     }
 
     private Sql.Target local() {
-        return instance.logins.local().withTimeout(Queries.TIMEOUT);
+        return logins.local().withTimeout(Queries.TIMEOUT);
     }
 
     private void attempt(String failure, Part part) throws InterruptedException {
@@ -166,7 +182,7 @@ final class UpgradeCheck {
     }
 
     private void checkPrograms() throws InterruptedException {
-        from = Installation.major(instance.data.version());
+        from = Installation.major(cluster.version());
         to = programs.version();
         List<String> missing =
                 PROGRAMS.stream()
@@ -198,7 +214,7 @@ final class UpgradeCheck {
                     old.binDir() + " does not have the programs of version " + from,
                     "keep the old version installed and in postgresql.bin_dir");
         }
-        if (!instance.settings.binNames.isEmpty()) {
+        if (!settings.binNames.isEmpty()) {
             problem(
                     "pg_upgrade needs the usual program names, but postgresql.bin_name is set",
                     MANUALLY);
@@ -262,7 +278,7 @@ final class UpgradeCheck {
             throws IOException, SQLException {
         String mode = NewCluster.setting(server, "archive_mode");
         int waiting =
-                mode.equals("off") ? 0 : ArchiveBacklog.files(instance.data.walDirectory()).size();
+                mode.equals("off") ? 0 : ArchiveBacklog.files(cluster.walDirectory()).size();
         boolean fails =
                 waiting > 0
                         && "t"
@@ -303,7 +319,7 @@ final class UpgradeCheck {
 
     /// Nothing would deliver these files once the system identifier has changed.
     private void checkSpool() throws IOException, InterruptedException {
-        int waiting = Archive.missedInSpool(instance.data, instance.control);
+        int waiting = Archive.missedInSpool(cluster, new ControlFile(cluster, new Binaries(() -> settings), new CommandRunner()));
         if (waiting > 0) {
             problem(
                     waiting + " WAL files from before a change of roles are not archived",
@@ -312,7 +328,7 @@ final class UpgradeCheck {
     }
 
     private void checkReplicaMethods() {
-        if (instance.settings.replicaMethods.stream()
+        if (settings.replicaMethods.stream()
                 .noneMatch(ReplicaMethod.BaseBackupMethod.class::isInstance)) {
             warning(
                     "create_replica_methods lacks basebackup, so this member cannot be cloned until there is a backup of the new version",
@@ -321,12 +337,12 @@ final class UpgradeCheck {
     }
 
     /// Returns the login with which a standby reads the primary's files.
-    static Sql.Target source(PostgresInstance instance, String url) throws IOException {
+    static Sql.Target source(Logins logins, String url) throws IOException {
         ServerAddress address = ServerAddress.ofUrl(url);
         if (address == null) {
             throw new IOException("the primary's address is invalid: " + url);
         }
-        return instance.logins.asRewind(address).withTimeout(Duration.ofSeconds(30));
+        return logins.asRewind(address).withTimeout(Duration.ofSeconds(30));
     }
 
     private String whyClone(Connection server, String leaderUrl) throws IOException, SQLException {
@@ -336,7 +352,7 @@ final class UpgradeCheck {
         if (delayed) {
             return "its WAL replay is delayed or paused";
         }
-        try (RemoteSession primary = instance.logins.open(source(instance, leaderUrl))) {
+        try (RemoteSession primary = logins.open(source(logins, leaderUrl))) {
             primary.rows(
                     "SELECT pg_read_binary_file('PG_VERSION', 0, 1, true), pg_ls_dir('pg_tblspc', false, false)");
             return Objects.equals(primary.one(PageFormat.QUERY), Sql.one(server, PageFormat.QUERY))
@@ -354,21 +370,21 @@ final class UpgradeCheck {
         return SideFile.UPGRADE_CHECK.of(data.path());
     }
 
-    static void removeScratch(Volume data) throws IOException, InterruptedException {
+    static void removeScratch(Actions actions, Volume data) throws IOException, InterruptedException {
         if (Trees.exists(scratch(data))) {
-            Installation.kill(scratch(data), scratch(data).resolve("new"));
-            Trees.delete(scratch(data));
+            Installation.kill(actions, scratch(data), scratch(data).resolve("new"));
+            FileTrees.delete(scratch(data));
         }
     }
 
     private void rehearse(Connection server, boolean primary)
             throws IOException, SQLException, InterruptedException {
-        Volume data = Volume.at(instance.data.root());
-        removeScratch(data);
+        Volume data = Volume.at(cluster.root());
+        removeScratch(actions, data);
         Path next = Trees.create(scratch(data), data.path()).resolve("new");
-        Path sockets = Files.createTempDirectory("tamada-");
-        try {
-            String user = NewCluster.create(instance, server, target(), next, null, false);
+        try (ScratchDirectory temporary = ScratchDirectory.create("tamada-")) {
+ Path sockets = temporary.path();
+            String user = NewCluster.create(settings, server, target(), next, null, false);
             progress.accept("checking the extensions");
             attempt(
                     "the extensions cannot be checked",
@@ -381,7 +397,7 @@ final class UpgradeCheck {
             progress.accept("running pg_upgrade --check");
             attempt(
                     "the data is not compatible",
-                    new PgUpgrade(instance, old.binDir(), programs, next, user)::check);
+                    new PgUpgrade(settings, logins, old.binDir(), programs, next, user)::check);
             if (primary) {
                 checkSchema(next, sockets, user);
             }
@@ -392,12 +408,11 @@ final class UpgradeCheck {
                         whileRunning(
                                 next,
                                 sockets,
-                                List.of("--config-file=" + instance.files.conf()),
+                                List.of("--config-file=" + new ConfigFiles(() -> settings, cluster).conf()),
                                 () -> {});
                     });
         } finally {
-            Trees.delete(sockets);
-            removeScratch(data);
+            removeScratch(actions, data);
         }
     }
 
@@ -411,8 +426,7 @@ final class UpgradeCheck {
                     List.of(),
                     () ->
                             errors.addAll(
-                                    SchemaTrial.errors(
-                                            instance,
+                                    SchemaTrial.errors(settings, logins,
                                             programs,
                                             next.resolveSibling("schema.sql"),
                                             sockets,
@@ -433,7 +447,7 @@ final class UpgradeCheck {
     private void checkExtensions(Path sockets, String user) throws SQLException {
         try (Connection next =
                 Sql.open(
-                        instance.logins
+                        logins
                                 .target(
                                         new ServerAddress(sockets.toString(), "5432"),
                                         new Credentials(user, null, null, Map.of()),
@@ -480,19 +494,12 @@ final class UpgradeCheck {
         argv.addAll(options);
         OsProcess server = DetachedLauncher.launch(argv, data, log, Map.of());
         try {
-            long end = System.nanoTime() + instance.settings.startTimeout.toNanos();
-            while (!isReady(data)) {
-                if (server == null
-                        || server.awaitExit(Duration.ofMillis(20))
-                        || System.nanoTime() - end > 0) {
-                    throw new IOException(
-                            Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
-                                    .filter(line ->
-                                            !line.matches(
-                                                    ".*(starting PostgreSQL|listening on|is shut down).*"))
-                                    .limit(20)
-                                    .collect(Collectors.joining(" | ")));
-                }
+            boolean _ = Wait.until(settings.startTimeout, POLL, () -> server == null || !server.isAlive() || isReady(data));
+            if (server == null || !server.isAlive() || !isReady(data)) {
+                throw new IOException(Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
+                        .filter(line -> !line.matches(".*(starting PostgreSQL|listening on|is shut down).*"))
+                        .limit(20)
+                        .collect(Collectors.joining(" | ")));
             }
             part.run();
         } finally {

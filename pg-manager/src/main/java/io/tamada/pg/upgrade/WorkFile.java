@@ -7,6 +7,8 @@ import io.tamada.ha.upgrade.Stage;
 import io.tamada.ha.upgrade.UpgradeRecord.Checkpoint;
 import io.tamada.ha.upgrade.UpgradeRecord.Plan;
 import io.tamada.ha.upgrade.UpgradeRecord.Programs;
+import io.tamada.pg.action.Action;
+import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.DataDirectory;
 import java.io.IOException;
 import java.io.StringReader;
@@ -27,6 +29,7 @@ final class WorkFile {
 
     private static final String LINK = "link.";
     private static final String WAL = "pg_wal";
+    private static final String ENDED = "the upgrade has ended on this member";
 
     private final Volume data;
     private final Properties values;
@@ -80,22 +83,21 @@ final class WorkFile {
 
     /// Deletes the work directories. The record goes last, so that the deletion is completed after
     /// a crash.
-    void remove() throws IOException {
+    void remove(DataStore store) throws IOException {
         for (Volume volume : tablespaces()) {
-            deleteWork(volume);
+            deleteWork(store, volume);
         }
         for (Volume volume : volumes()) {
-            Trees.delete(volume.next());
-            Trees.delete(volume.old());
+            store.delete(Action.DELETE_UPGRADE_WORK, ENDED, List.of(volume.next(), volume.old()));
         }
         for (Volume volume : volumes().reversed()) {
-            deleteWork(volume);
+            deleteWork(store, volume);
         }
     }
 
-    private static void deleteWork(Volume volume) throws IOException {
+    private static void deleteWork(DataStore store, Volume volume) throws IOException {
         if (Trees.exists(volume.work())) {
-            Trees.delete(volume.work());
+            store.delete(Action.DELETE_UPGRADE_WORK, ENDED, List.of(volume.work()));
             DurableFiles.sync(volume.work().resolveSibling("."));
         }
     }

@@ -48,13 +48,13 @@ class PgUpgradeTest {
             String user;
             try (Connection server = old.manager.connect("postgres", TestServer.PATIENCE)) {
                 var target = new UpgradeRecord.Programs(to, programs(to).binDir().toString());
-                user = NewCluster.create(old.site(), server, target, next, null, false);
+                user = NewCluster.create(old.site().settings, server, target, next, null, false);
             }
             old.succeed(new Stop(Stop.Mode.FAST, false, null, Stop.Reason.UPGRADE));
             Files.delete(old.data().resolve(WORKERS_FILE));
             Map<String, String> before = new HashMap<>(programs(from).control(old.data()));
 
-            new PgUpgrade(old.site(), programs(from).binDir(), programs(to), next, user).convert();
+            new PgUpgrade(old.site().settings, old.site().logins, programs(from).binDir(), programs(to), next, user).convert();
 
             assertThat(old.data().resolve(WORKERS_FILE)).doesNotExist();
             assertThat(next.resolve(WORKERS_FILE)).doesNotExist();
