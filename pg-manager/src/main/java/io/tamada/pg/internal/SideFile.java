@@ -125,6 +125,7 @@ public enum SideFile {
 
     // Left in the data directory only by a killed agent.
     STORAGE_PROBE(TEMPORARY, "pgsql_tmp.tamada", "StorageProbe", "A test of the disk."),
+    UPGRADE_PROBE_INSIDE(TEMPORARY, "pgsql_tmp.tamada-upgrade", "StorageCheck", "A test whether an upgrade can move files."),
     STAGED_SEGMENT(
             TEMPORARY,
             "pg_wal/tamada.download",
@@ -208,12 +209,12 @@ public enum SideFile {
             "A test whether an upgrade can move files."),
 
     // Beside a directory, until an operator deletes them.
-    IN_THE_WAY(SET_ASIDE, ".kept", "DataRemoval", "Files that were in the way of a clone."),
-    FAILED_BOOTSTRAP(SET_ASIDE, ".failed", "DataRemoval", "The data of a failed bootstrap."),
-    ROLLED_BACK(SET_ASIDE, ".upgraded-*", "KeptData", "The upgraded data, after a rollback."),
-    RETIRED(SET_ASIDE, ".retired-*", "OldData", "Data that a major upgrade has set aside."),
+    IN_THE_WAY(SET_ASIDE, ".kept", "DataStore", "Files that were in the way of a clone."),
+    FAILED_BOOTSTRAP(SET_ASIDE, ".failed", "DataStore", "The data of a failed bootstrap."),
+    ROLLED_BACK(SET_ASIDE, ".upgraded-*", "DataStore", "The upgraded data, after a rollback."),
+    RETIRED(SET_ASIDE, ".retired-*", "DataStore", "Data that a major upgrade has set aside."),
     OLD_VERSIONS_WAL(
-            SET_ASIDE, ".unarchived-*", "OldData", "WAL of the old version that was not archived.");
+            SET_ASIDE, ".unarchived-*", "DataStore", "WAL of the old version that was not archived.");
 
     /// Where a file is.
     public enum Place {

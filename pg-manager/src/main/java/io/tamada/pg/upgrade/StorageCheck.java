@@ -97,7 +97,7 @@ record StorageCheck(DataDirectory cluster, Sql.Target local, int from, int to, L
 
     /// A hard link fails where a rename would, even across two mounts of one file system.
     private static boolean canMoveOutOf(Volume volume) throws IOException {
-        Path inside = SideFile.STORAGE_PROBE.of(volume.path());
+        Path inside = SideFile.UPGRADE_PROBE_INSIDE.of(volume.path());
         Path beside = SideFile.UPGRADE_PROBE.of(volume.path());
         try {
             Files.deleteIfExists(beside);

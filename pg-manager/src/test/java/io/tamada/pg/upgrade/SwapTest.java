@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.upgrade.LocalState;
 import io.tamada.ha.upgrade.Stage;
 import io.tamada.ha.upgrade.UpgradeRecord;
@@ -14,6 +15,7 @@ import io.tamada.ha.upgrade.UpgradeRecord.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -98,6 +100,20 @@ class SwapTest {
             }
         }
         return all;
+    }
+
+    @Test
+    void theJournalHasTheExchangeAndTheDeletion() throws IOException {
+        List<ServerAction> journal = new ArrayList<>();
+        try (var _ = upgrade.onAction(journal::add)) {
+            upgrade.swap();
+            upgrade.cleanUp(false);
+        }
+
+        Path old = folder.resolve("data.upgrade/old");
+        assertThat(journal).extracting(action -> action.id() + " " + action.text())
+                .anyMatch(line -> line.startsWith("move-version") && line.endsWith(data + " to " + old))
+                .anyMatch(line -> line.startsWith("delete-old-version") && line.contains(old.toString()));
     }
 
     /// Does the first renames of a swap, as an agent that was then killed.
