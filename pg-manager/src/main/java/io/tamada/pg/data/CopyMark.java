@@ -9,9 +9,9 @@ import java.nio.file.Files;
 
 /// Marks data that was cloned or restored, and has not caught up with a leader since. A
 /// `backup_label` shows that too, but only until the first start.
-public record CopyMark(DataDirectory data) {
+record CopyMark(DataDirectory data) {
 
-    public boolean isSet() {
+    boolean isSet() {
         return Files.exists(SideFile.COPY_MARK.of(data.root())) || isBackup();
     }
 
@@ -26,13 +26,13 @@ public record CopyMark(DataDirectory data) {
         }
     }
 
-    public void set() throws IOException {
+    void set() throws IOException {
         DurableFiles.write(
                 SideFile.COPY_MARK.of(data.root()), "", DurableFiles.permissionsIn(data.root()));
     }
 
     /// Call this before a start, in which PostgreSQL renames the label.
-    public void keep() throws IOException {
+    void keep() throws IOException {
         if (isBackup()) {
             set();
         }
@@ -41,7 +41,7 @@ public record CopyMark(DataDirectory data) {
     /// Removes the mark, without flushing the directory. A failure leaves it for the next call.
     ///
     /// @return whether it was removed
-    public boolean clear() {
+    boolean clear() {
         return SideFile.COPY_MARK.of(data.root()).toFile().delete();
     }
 }

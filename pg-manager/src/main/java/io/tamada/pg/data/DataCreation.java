@@ -23,12 +23,12 @@ public final class DataCreation {
     private final AtomicBoolean seenEmpty = new AtomicBoolean();
 
     /// Called when a probe finds no data.
-    public void seenEmpty() {
+    void seenEmpty() {
         seenEmpty.set(true);
     }
 
     /// Whether a probe has found no data since this was last asked, or data was created.
-    public boolean takeSeenEmpty() {
+    boolean takeSeenEmpty() {
         return seenEmpty.getAndSet(false);
     }
 
@@ -50,26 +50,26 @@ public final class DataCreation {
     }
 
     /// Returns the data that a failed bootstrap may move aside; null for none.
-    public @Nullable Intent created() {
+    @Nullable Intent created() {
         return state.created();
     }
 
     /// @param resumed the data of an interrupted bootstrap; null for none
-    public synchronized void bootstrapBegins(@Nullable Intent resumed) {
+    synchronized void bootstrapBegins(@Nullable Intent resumed) {
         state = new State(state.filling(), true, resumed);
     }
 
-    public synchronized void bootstrapEnds() {
+    synchronized void bootstrapEnds() {
         state = new State(state.filling(), false, state.created());
     }
 
-    public void fillBegins() {
+    void fillBegins() {
         synchronized (directory) {
             filling(true);
         }
     }
 
-    public void fillEnds() {
+    void fillEnds() {
         seenEmpty.set(false);
         filling(false);
     }
@@ -78,11 +78,11 @@ public final class DataCreation {
         state = new State(filling, state.bootstrapping(), state.created());
     }
 
-    public synchronized void hasCreated(Intent data) {
+    synchronized void hasCreated(Intent data) {
         state = new State(state.filling(), state.bootstrapping(), data);
     }
 
-    public synchronized void forgetCreated() {
+    synchronized void forgetCreated() {
         state = new State(state.filling(), state.bootstrapping(), null);
     }
 
@@ -96,7 +96,7 @@ public final class DataCreation {
     }
 
     /// A file operation.
-    public interface FileWork<T> {
+    interface FileWork<T> {
         T run() throws IOException;
     }
 }

@@ -13,14 +13,14 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /// Identifies a data directory on a running host by values that no copy of it shares.
-public final class DataLocation {
+final class DataLocation {
 
     private DataLocation() {}
 
     /// Returns identifiers of the directory itself and of its path in the nearest existing parent.
     /// The first survives a new container on the same volume, the second the removal of the
     /// directory.
-    public static Set<String> of(Path root) {
+    static Set<String> of(Path root) {
         Path parent = root.getParent();
         while (parent != null && !Files.exists(parent)) {
             parent = parent.getParent();

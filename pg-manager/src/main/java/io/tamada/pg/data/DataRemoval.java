@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Deletes or moves a data directory for [DataStore]. Outside the directory it touches only what
 /// the [Intent] covers. A symbolic link does not prove ownership, because a copy may link to its
 /// source's files.
-public final class DataRemoval {
+final class DataRemoval {
 
     private static final System.Logger LOG = System.getLogger(DataRemoval.class.getName());
 
@@ -40,7 +40,7 @@ public final class DataRemoval {
     /// Deletes the content. The directories themselves stay, because they may be mount points.
     ///
     /// @return the directories that had content
-    public static List<String> delete(
+    static List<String> delete(
             DataDirectory data, Intent intent, CheckedDirectories checked, String why)
             throws IOException {
         checked.verify();
@@ -176,7 +176,7 @@ public final class DataRemoval {
     }
 
     /// Returns why no further bootstrap may start; null if the limit has not been reached.
-    public static @Nullable String tooManyFailures(DataDirectory data) {
+    static @Nullable String tooManyFailures(DataDirectory data) {
         Path last = numbered(data.root(), SideFile.FAILED_BOOTSTRAP, FAILED_MAX);
         return Files.exists(last)
                 ? "%d failed bootstraps have been kept, up to %s: delete them to allow another attempt"
@@ -187,7 +187,7 @@ public final class DataRemoval {
     /// Renames the directory to `….failed`, `….failed.2` and so on, and likewise what it covers.
     ///
     /// @return its new name; nothing if it was empty
-    public static List<String> moveAside(DataDirectory data, Intent intent) throws IOException {
+    static List<String> moveAside(DataDirectory data, Intent intent) throws IOException {
         Map<Path, Path> moved = new HashMap<>();
         Map<String, Path> links = data.links();
         if (data.isEmpty()) {
@@ -229,7 +229,7 @@ public final class DataRemoval {
 
     /// Moves entries of a directory to `NAME.kept`, `NAME.kept.2` and so on, and returns that
     /// directory.
-    public static Path keep(Path directory, List<Path> entries, Path name) throws IOException {
+    static Path keep(Path directory, List<Path> entries, Path name) throws IOException {
         Path aside = moveEntries(name, entries, SideFile.IN_THE_WAY);
         LOG.log(
                 System.Logger.Level.WARNING,
@@ -258,7 +258,7 @@ public final class DataRemoval {
 
     /// Moves a file or directory durably, also to another file system or into an existing
     /// directory.
-    public static void moveTree(Path from, Path to) throws IOException {
+    static void moveTree(Path from, Path to) throws IOException {
         if (Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS)
                 && (Files.exists(to) || !isSameDevice(from, to.getParent()))) {
             DurableFiles.createDirectories(to, Files.getPosixFilePermissions(from));

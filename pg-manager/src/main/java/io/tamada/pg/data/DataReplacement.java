@@ -111,7 +111,7 @@ public final class DataReplacement {
     }
 
     /// Whether the paths have stopped leading to the directories of this attempt.
-    public boolean isDisplaced() {
+    boolean isDisplaced() {
         return checked.hasChanged();
     }
 

@@ -37,7 +37,7 @@ public record Intent(
         REWIND;
 
         /// Whether the directory's content is the incomplete result of this operation.
-        public boolean fills() {
+        boolean fills() {
             return this == CLONE || this == BOOTSTRAP;
         }
     }
@@ -49,20 +49,20 @@ public record Intent(
     }
 
     /// Covers nothing outside the data directory.
-    public static Intent of(Kind kind, String version, Map<String, Path> links) {
+    static Intent of(Kind kind, String version, Map<String, Path> links) {
         return new Intent(kind, version, Set.of(), Set.of(), links, 0);
     }
 
-    public Intent as(Kind next) {
+    Intent as(Kind next) {
         return new Intent(next, version, walDirectories, tablespaces, links, timeline);
     }
 
-    public Intent recovering(int from) {
+    Intent recovering(int from) {
         return new Intent(Kind.RECOVERY, version, walDirectories, tablespaces, links, from);
     }
 
     /// Covers these directories as well.
-    public Intent covering(Collection<Path> moreWal, Collection<Path> moreTablespaces) {
+    Intent covering(Collection<Path> moreWal, Collection<Path> moreTablespaces) {
         Set<Path> wal = new HashSet<>(walDirectories);
         wal.addAll(moreWal);
         Set<Path> locations = new HashSet<>(tablespaces);
@@ -75,13 +75,13 @@ public record Intent(
         return links.getOrDefault("pg_wal", links.get("pg_xlog"));
     }
 
-    public List<Path> walLinks() {
+    List<Path> walLinks() {
         Path target = walLink();
         return target == null ? List.of() : List.of(target);
     }
 
     /// Where the links in `pg_tblspc` pointed.
-    public List<Path> tablespaceLinks() {
+    List<Path> tablespaceLinks() {
         return links.entrySet().stream()
                 .filter(link -> link.getKey().startsWith("pg_tblspc/"))
                 .map(Map.Entry::getValue)

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The file is `DATA_DIR.intent`, because the tools require an empty data directory. If the parent
 /// directory is not writable, the file is stored next to the password file.
-public final class IntentFile {
+final class IntentFile {
 
     private static final System.Logger LOG = System.getLogger(IntentFile.class.getName());
 
@@ -37,7 +37,7 @@ public final class IntentFile {
     private final Supplier<ServerSettings> settings;
 
     /// @param settings returns the current settings
-    public IntentFile(DataDirectory data, Supplier<ServerSettings> settings) {
+    IntentFile(DataDirectory data, Supplier<ServerSettings> settings) {
         this.data = data;
         this.settings = settings;
     }
@@ -64,7 +64,7 @@ public final class IntentFile {
     /// Returns when the record is durable.
     ///
     /// @throws IOException if neither location is writable; the operation must not start then
-    public void write(Intent intent) throws IOException {
+    void write(Intent intent) throws IOException {
         Properties p = new Properties();
         p.setProperty("operation", intent.kind().name());
         p.setProperty("version", intent.version());
@@ -92,7 +92,7 @@ public final class IntentFile {
     /// directory, to which the intent then no longer applies.
     ///
     /// @param place the [#place] of the directory when the method began
-    public void methodRuns(String place) throws IOException {
+    void methodRuns(String place) throws IOException {
         write(places(SideFile.METHOD_NOTE), place);
     }
 
@@ -118,7 +118,7 @@ public final class IntentFile {
 
     /// Returns the file that [#methodRuns] has left; null for none. This member's own data on a
     /// volume that was mounted late is clearly not that method's result.
-    public @Nullable Path unfinishedMethod() {
+    @Nullable Path unfinishedMethod() {
         for (Path file : places(SideFile.METHOD_NOTE)) {
             try {
                 if (RuntimeFiles.isOwn(file)) {
@@ -144,7 +144,7 @@ public final class IntentFile {
         boolean _ = DurableFiles.write(file, text, DurableFiles.OWNER_ONLY);
     }
 
-    public void delete() throws IOException {
+    void delete() throws IOException {
         methodEnded();
         delete(places(SideFile.INTENT));
     }
@@ -158,7 +158,7 @@ public final class IntentFile {
     }
 
     /// The recorded intent; null when there is none, or when it no longer describes the directory.
-    public @Nullable Intent read() {
+    @Nullable Intent read() {
         for (Path file : places(SideFile.INTENT)) {
             try {
                 if (RuntimeFiles.isOwn(file)) {

@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 /// `pg_rewind` changes nothing until it has read all WAL. It then copies the non-relation files in
 /// path order, starting with `base/1` and `global`. Finally it writes `backup_label` and then the
 /// control file.
-public final class RewindTraces {
+final class RewindTraces {
 
     private RewindTraces() {}
 
     /// Whether a run that started at this time has changed the data without finishing.
-    public static boolean isPartial(DataDirectory data, FileTime started) throws IOException {
+    static boolean isPartial(DataDirectory data, FileTime started) throws IOException {
         return (hasChanged(data.file("base/1"), started)
                         || hasChanged(data.file("global"), started))
                 && !isComplete(data, started);

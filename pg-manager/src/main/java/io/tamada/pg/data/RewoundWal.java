@@ -40,7 +40,7 @@ public final class RewoundWal {
     /// Does nothing unless the data was rewound and has not been started since. Can be repeated.
     ///
     /// @param former the [#beginnings] of the data before the rewind; empty if they are unknown
-    public static void erase(
+    static void erase(
             DataDirectory data, ControlFile controlFile, Actions actions, Map<Timeline, Lsn> former)
             throws IOException, InterruptedException {
         if (!data.hasBackupLabel()
