@@ -21,20 +21,23 @@ import org.junit.jupiter.api.Test;
 /// with `-Dscenarios.rewrite`.
 class SideFilesTest {
 
-    private static final String HEAD = "| File | Content | Clone | Rewind | Restore | Major upgrade |\n";
+    private static final String HEAD =
+            "| File | Content | Clone | Rewind | Restore | Major upgrade |\n";
 
     /// The classes that name a file without being its owner. They only read it, or leave the change
     /// to the owner.
-    private static final Map<SideFile, Set<String>> OTHER_USERS = Map.of(
-            SideFile.CONFIGURATION_MODES, Set.of("SourceFiles"),
-            SideFile.DYNAMIC_COPY, Set.of("ConfigFiles", "DynamicCache", "NodeWiring", "PostgresSettings"),
-            SideFile.RESTORED_DYNAMIC_COPY, Set.of("ServerCondition", "SlotRecordFile"),
-            SideFile.UPGRADE_WORK, Set.of("Volume"),
-            SideFile.IN_THE_WAY, Set.of("DataRemoval"),
-            SideFile.FAILED_BOOTSTRAP, Set.of("DataRemoval"),
-            SideFile.ROLLED_BACK, Set.of("KeptData", "Volume"),
-            SideFile.RETIRED, Set.of("OldData"),
-            SideFile.OLD_VERSIONS_WAL, Set.of("OldData"));
+    private static final Map<SideFile, Set<String>> OTHER_USERS =
+            Map.of(
+                    SideFile.CONFIGURATION_MODES, Set.of("SourceFiles"),
+                    SideFile.DYNAMIC_COPY,
+                            Set.of("ConfigFiles", "DynamicCache", "NodeWiring", "PostgresSettings"),
+                    SideFile.RESTORED_DYNAMIC_COPY, Set.of("ServerCondition", "SlotRecordFile"),
+                    SideFile.UPGRADE_WORK, Set.of("Volume"),
+                    SideFile.IN_THE_WAY, Set.of("DataRemoval"),
+                    SideFile.FAILED_BOOTSTRAP, Set.of("DataRemoval"),
+                    SideFile.ROLLED_BACK, Set.of("KeptData", "Volume"),
+                    SideFile.RETIRED, Set.of("OldData"),
+                    SideFile.OLD_VERSIONS_WAL, Set.of("OldData"));
 
     private final Map<String, String> classes = classes();
 
@@ -42,8 +45,14 @@ class SideFilesTest {
     private static Map<String, String> classes() {
         Map<String, String> all = new TreeMap<>();
         for (String module : List.of("pg-manager", "node")) {
-            for (Path file : SourceTree.files(SourceTree.TOP.resolve(module + "/src/main/java"), name -> name.endsWith(".java"))) {
-                all.merge(file.getFileName().toString().replace(".java", ""), SourceTree.withoutComments(SourceTree.text(file)), String::concat);
+            for (Path file :
+                    SourceTree.files(
+                            SourceTree.TOP.resolve(module + "/src/main/java"),
+                            name -> name.endsWith(".java"))) {
+                all.merge(
+                        file.getFileName().toString().replace(".java", ""),
+                        SourceTree.withoutComments(SourceTree.text(file)),
+                        String::concat);
             }
         }
         all.remove("SideFile");
@@ -52,7 +61,9 @@ class SideFilesTest {
 
     private List<String> classesWith(String regex) {
         Pattern wanted = Pattern.compile(regex);
-        return classes.keySet().stream().filter(name -> wanted.matcher(classes.get(name)).find()).toList();
+        return classes.keySet().stream()
+                .filter(name -> wanted.matcher(classes.get(name)).find())
+                .toList();
     }
 
     @Test
@@ -61,7 +72,10 @@ class SideFilesTest {
             Set<String> allowed = new HashSet<>(OTHER_USERS.getOrDefault(file, Set.of()));
             allowed.add(file.owner());
             assertThat(classes.keySet()).as("the owner of %s", file).contains(file.owner());
-            assertThat(classesWith("SideFile\\s*\\." + file + "\\b")).as("users of %s", file).isNotEmpty().isSubsetOf(allowed);
+            assertThat(classesWith("SideFile\\s*\\." + file + "\\b"))
+                    .as("users of %s", file)
+                    .isNotEmpty()
+                    .isSubsetOf(allowed);
         }
     }
 
@@ -71,7 +85,9 @@ class SideFilesTest {
         Set<String> common = Set.of(".log", ".journal");
         for (SideFile file : SideFile.values()) {
             if (!common.contains(file.fileName())) {
-                assertThat(classesWith("[\"/]" + Pattern.quote(file.fileName("")) + "\"")).as("classes that spell %s", file.pattern()).isEmpty();
+                assertThat(classesWith("[\"/]" + Pattern.quote(file.fileName("")) + "\""))
+                        .as("classes that spell %s", file.pattern())
+                        .isEmpty();
             }
         }
     }
@@ -93,7 +109,10 @@ class SideFilesTest {
         StringBuilder table = new StringBuilder(HEAD).append("|---|---|---|---|---|---|\n");
         for (SideFile.Place place : SideFile.Place.values()) {
             table.append("| **").append(heading(place)).append("** | | | | | |\n");
-            Stream.of(SideFile.values()).filter(file -> file.place() == place).map(SideFilesTest::row).forEach(table::append);
+            Stream.of(SideFile.values())
+                    .filter(file -> file.place() == place)
+                    .map(SideFilesTest::row)
+                    .forEach(table::append);
         }
         return table.toString();
     }
@@ -108,16 +127,22 @@ class SideFilesTest {
     }
 
     private static String row(SideFile file) {
-        String prefix = switch (file.place()) {
-            case INSIDE, TEMPORARY -> "";
-            case BESIDE, SET_ASIDE -> "DIR";
-        };
+        String prefix =
+                switch (file.place()) {
+                    case INSIDE, TEMPORARY -> "";
+                    case BESIDE, SET_ASIDE -> "DIR";
+                };
         SideFile.Fates fates = file.fates();
-        String cells = fates == null
-                ? " | | | |"
-                : Stream.of(fates.cloning(), fates.rewind(), fates.restore(), fates.upgrade())
-                        .map(fate -> " " + fate.name().toLowerCase(Locale.ROOT) + " |")
-                        .collect(Collectors.joining());
+        String cells =
+                fates == null
+                        ? " | | | |"
+                        : Stream.of(
+                                        fates.cloning(),
+                                        fates.rewind(),
+                                        fates.restore(),
+                                        fates.upgrade())
+                                .map(fate -> " " + fate.name().toLowerCase(Locale.ROOT) + " |")
+                                .collect(Collectors.joining());
         return "| `%s%s` | %s |%s\n".formatted(prefix, file.pattern(), file.content(), cells);
     }
 }

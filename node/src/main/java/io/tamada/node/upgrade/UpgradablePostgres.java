@@ -1,9 +1,7 @@
 package io.tamada.node.upgrade;
 
-import io.tamada.ha.port.internal.ServerAction;
-import java.util.function.Consumer;
-import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.HaStatus;
+import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
@@ -12,6 +10,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.upgrade.DataOffer;
 import io.tamada.ha.upgrade.LocalState;
@@ -28,6 +27,7 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 

@@ -99,7 +99,8 @@ final class DataRemoval {
     private static void unlinkShared(Path path, Runnable deleted) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             FileTrees.each(path, entry -> unlinkShared(entry, deleted));
-        } else if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) && (Integer) Files.getAttribute(path, "unix:nlink") > 1) {
+        } else if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
+                && (Integer) Files.getAttribute(path, "unix:nlink") > 1) {
             Files.delete(path);
             deleted.run();
         }

@@ -564,16 +564,26 @@ public final class DataStore {
     /// @param wal is emptied
     /// @param tables lose their links to the files of the other version
     public void free(Path wal, List<Path> tables, String why) throws IOException {
-        var _ = actions.perform(Action.DELETE_OLD_VERSION, why, () -> DataRemoval.free(wal, tables));
+        var _ =
+                actions.perform(
+                        Action.DELETE_OLD_VERSION, why, () -> DataRemoval.free(wal, tables));
     }
 
     /// Renames durably. Does nothing if the source is missing.
     public void move(Path from, Path to, String why) throws IOException {
-        var _ = actions.perform(Action.MOVE_VERSION, why, () -> DataRemoval.rename(List.of(from), _ -> to));
+        var _ =
+                actions.perform(
+                        Action.MOVE_VERSION, why, () -> DataRemoval.rename(List.of(from), _ -> to));
     }
 
     /// The same for several entries, into an existing directory.
     public void moveInto(List<Path> entries, Path directory, String why) throws IOException {
-        var _ = actions.perform(Action.MOVE_VERSION, why, () -> DataRemoval.rename(entries, entry -> directory.resolve(entry.getFileName())));
+        var _ =
+                actions.perform(
+                        Action.MOVE_VERSION,
+                        why,
+                        () ->
+                                DataRemoval.rename(
+                                        entries, entry -> directory.resolve(entry.getFileName())));
     }
 }

@@ -125,7 +125,11 @@ public enum SideFile {
 
     // Left in the data directory only by a killed agent.
     STORAGE_PROBE(TEMPORARY, "pgsql_tmp.tamada", "StorageProbe", "A test of the disk."),
-    UPGRADE_PROBE_INSIDE(TEMPORARY, "pgsql_tmp.tamada-upgrade", "StorageCheck", "A test whether an upgrade can move files."),
+    UPGRADE_PROBE_INSIDE(
+            TEMPORARY,
+            "pgsql_tmp.tamada-upgrade",
+            "StorageCheck",
+            "A test whether an upgrade can move files."),
     STAGED_SEGMENT(
             TEMPORARY,
             "pg_wal/tamada.download",
@@ -214,7 +218,10 @@ public enum SideFile {
     ROLLED_BACK(SET_ASIDE, ".upgraded-*", "DataStore", "The upgraded data, after a rollback."),
     RETIRED(SET_ASIDE, ".retired-*", "DataStore", "Data that a major upgrade has set aside."),
     OLD_VERSIONS_WAL(
-            SET_ASIDE, ".unarchived-*", "DataStore", "WAL of the old version that was not archived.");
+            SET_ASIDE,
+            ".unarchived-*",
+            "DataStore",
+            "WAL of the old version that was not archived.");
 
     /// Where a file is.
     public enum Place {

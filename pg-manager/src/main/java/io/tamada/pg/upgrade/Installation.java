@@ -82,32 +82,51 @@ record Installation(Path binDir) {
 
     /// Kills the tools that run in one directory, and then the servers that they have started on
     /// another.
-    static void kill(Actions actions, Path toolDirectory, Path dataDirectory) throws IOException, InterruptedException {
+    static void kill(Actions actions, Path toolDirectory, Path dataDirectory)
+            throws IOException, InterruptedException {
         DataWriters writers = new DataWriters(toolDirectory, RUNNER);
-        var _ = actions.perform(Action.KILL_UPGRADE_PROGRAMS, "they are left from an interrupted step in " + toolDirectory, () -> {
-            Set<OsProcess> found = new LinkedHashSet<>();
-            killIn(toolDirectory, WORKERS, found);
-            killIn(dataDirectory, ServerIdentity.PROGRAMS, found);
-            found.addAll(writers.alive());
-            boolean _ = writers.kill();
-            return found.stream().map(process -> Long.toString(process.pid())).distinct().toList();
-        });
-        for (List<OsProcess> left : List.of(OsProcess.workingIn(toolDirectory, WORKERS), OsProcess.workingIn(dataDirectory, ServerIdentity.PROGRAMS), writers.alive())) {
+        var _ =
+                actions.perform(
+                        Action.KILL_UPGRADE_PROGRAMS,
+                        "they are left from an interrupted step in " + toolDirectory,
+                        () -> {
+                            Set<OsProcess> found = new LinkedHashSet<>();
+                            killIn(toolDirectory, WORKERS, found);
+                            killIn(dataDirectory, ServerIdentity.PROGRAMS, found);
+                            found.addAll(writers.alive());
+                            boolean _ = writers.kill();
+                            return found.stream()
+                                    .map(process -> Long.toString(process.pid()))
+                                    .distinct()
+                                    .toList();
+                        });
+        for (List<OsProcess> left :
+                List.of(
+                        OsProcess.workingIn(toolDirectory, WORKERS),
+                        OsProcess.workingIn(dataDirectory, ServerIdentity.PROGRAMS),
+                        writers.alive())) {
             if (!left.isEmpty()) {
-                throw new IOException("process %s, which was started in %s, cannot be killed".formatted(left.getFirst().pid(), toolDirectory));
+                throw new IOException(
+                        "process %s, which was started in %s, cannot be killed"
+                                .formatted(left.getFirst().pid(), toolDirectory));
             }
         }
     }
 
-    /// Searches again after each round, because a process may fork before it is killed. Gives up
-    /// at one that survives.
-    private static void killIn(Path directory, Collection<String> programs, Set<OsProcess> found) throws InterruptedException {
-        for (List<OsProcess> left = OsProcess.workingIn(directory, programs); !left.isEmpty(); left = OsProcess.workingIn(directory, programs)) {
+    /// Searches again after each round, because a process may fork before it is killed. Gives up at
+    /// one that survives.
+    private static void killIn(Path directory, Collection<String> programs, Set<OsProcess> found)
+            throws InterruptedException {
+        for (List<OsProcess> left = OsProcess.workingIn(directory, programs);
+                !left.isEmpty();
+                left = OsProcess.workingIn(directory, programs)) {
             found.addAll(left);
             // On SIGQUIT a postmaster releases its shared memory.
             left.forEach(process -> process.signal(Signal.QUIT));
             for (OsProcess process : left) {
-                if (!process.awaitExit(Duration.ofMillis(200)) && process.signal(Signal.KILL) && !process.awaitExit(Binaries.QUICK)) {
+                if (!process.awaitExit(Duration.ofMillis(200))
+                        && process.signal(Signal.KILL)
+                        && !process.awaitExit(Binaries.QUICK)) {
                     return;
                 }
             }

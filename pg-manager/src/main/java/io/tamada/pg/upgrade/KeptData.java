@@ -80,7 +80,8 @@ record KeptData(WorkFile work, DataStore store) {
         }
         for (Volume tablespace : work.tablespaces()) {
             Path aside = tablespace.kept(work.keptAs());
-            Trees.moveInto(store, DataDirectory.entries(aside), tablespace.path(), aside, CANCELLED);
+            Trees.moveInto(
+                    store, DataDirectory.entries(aside), tablespace.path(), aside, CANCELLED);
             Files.deleteIfExists(aside);
         }
         for (Map.Entry<String, Path> link : work.links().entrySet()) {

@@ -109,7 +109,8 @@ public final class LocalUpgrade {
         ServerSettings now = settings();
         DataDirectory data = new DataDirectory(root);
         Binaries binaries = new Binaries(() -> now);
-        return new Logins(() -> now, data, new Postmaster(data, binaries), binaries, new CommandRunner());
+        return new Logins(
+                () -> now, data, new Postmaster(data, binaries), binaries, new CommandRunner());
     }
 
     private @Nullable WorkFile recorded() throws IOException {
@@ -231,7 +232,10 @@ public final class LocalUpgrade {
             Path binDir, Set<String> members, @Nullable String leaderUrl)
             throws InterruptedException {
         try {
-            return new UpgradeCheck(settings(), logins(), actions,
+            return new UpgradeCheck(
+                            settings(),
+                            logins(),
+                            actions,
                             new Installation(binDir),
                             members,
                             hook() != null,
@@ -271,10 +275,10 @@ public final class LocalUpgrade {
         Installation.kill(actions, work.data().work(), work.data().next());
         new Swap(work, store()).discardNew();
         Volume wal = work.wal();
-        try (Connection connection =
-                Sql.open(logins().local().withTimeout(Queries.TIMEOUT))) {
+        try (Connection connection = Sql.open(logins().local().withTimeout(Queries.TIMEOUT))) {
             work.installUser(
-                    NewCluster.create(settings(),
+                    NewCluster.create(
+                            settings(),
                             connection,
                             plan.to(),
                             work.data().next(),
@@ -319,8 +323,11 @@ public final class LocalUpgrade {
             throws IOException, InterruptedException {
         ServerSettings now = settings();
         DataDirectory data = new DataDirectory(root);
-        ControlData control = work.oldId().equals(data.systemId()) && !DataState.read(now).isUnfinished()
-                ? new ControlFile(data, new Binaries(() -> now), new CommandRunner()).read(Binaries.QUICK) : null;
+        ControlData control =
+                work.oldId().equals(data.systemId()) && !DataState.read(now).isUnfinished()
+                        ? new ControlFile(data, new Binaries(() -> now), new CommandRunner())
+                                .read(Binaries.QUICK)
+                        : null;
         return control != null && control.state() == clean
                 ? new Checkpoint(control.latestTimeline().value(), control.checkpoint())
                 : null;
@@ -345,7 +352,13 @@ public final class LocalUpgrade {
         beginBuilding(work);
         Installation programs = new Installation(Path.of(work.to().binDir()));
         long begun = System.nanoTime();
-        new PgUpgrade(settings(), logins(), Path.of(work.from().binDir()), programs, next, work.installUser())
+        new PgUpgrade(
+                        settings(),
+                        logins(),
+                        Path.of(work.from().binDir()),
+                        programs,
+                        next,
+                        work.installUser())
                 .convert();
         LOG.log(
                 System.Logger.Level.INFO,
@@ -401,20 +414,23 @@ public final class LocalUpgrade {
         Plan plan = record.plan();
         boolean back = record.phase() == Phase.REVERTING || record.phase() == Phase.ROLLED_BACK;
         CommandResult result =
-                new CommandRunner().run(
-                        Command.of(ShellWords.split(hook))
-                                .ofUser("upgrade hook")
-                                .plus(
-                                        List.of(
-                                                back ? "rollback" : "upgrade",
-                                                Integer.toString(
-                                                        (back ? plan.from() : plan.to()).version()),
-                                                scope))
-                                .with("UPGRADE_ID", plan.id())
-                                .with(
-                                        "UPGRADE_SYSTEM_ID",
-                                        String.valueOf(back ? plan.oldId() : record.newId())),
-                        settings().startTimeout);
+                new CommandRunner()
+                        .run(
+                                Command.of(ShellWords.split(hook))
+                                        .ofUser("upgrade hook")
+                                        .plus(
+                                                List.of(
+                                                        back ? "rollback" : "upgrade",
+                                                        Integer.toString(
+                                                                (back ? plan.from() : plan.to())
+                                                                        .version()),
+                                                        scope))
+                                        .with("UPGRADE_ID", plan.id())
+                                        .with(
+                                                "UPGRADE_SYSTEM_ID",
+                                                String.valueOf(
+                                                        back ? plan.oldId() : record.newId())),
+                                settings().startTimeout);
         if (result.succeeded()) {
             return;
         }
@@ -440,8 +456,7 @@ public final class LocalUpgrade {
             Trees.link(next.resolve("pg_wal"), wal.next());
         }
         Catalogs catalogs = new Catalogs(work);
-        try (RemoteSession primary =
-                logins().open(UpgradeCheck.source(logins(), primaryUrl))) {
+        try (RemoteSession primary = logins().open(UpgradeCheck.source(logins(), primaryUrl))) {
             try (OutputStream file = catalogs.receive()) {
                 download(primary, file);
             }
@@ -501,9 +516,7 @@ public final class LocalUpgrade {
         WorkFile work = work();
         // What is set aside is deleted later, so it must be known to be the cluster's.
         String unknown =
-                new DataDirectory(root).systemId() == null
-                        ? store().replacementObstacle()
-                        : null;
+                new DataDirectory(root).systemId() == null ? store().replacementObstacle() : null;
         if (unknown != null) {
             throw new IOException(unknown);
         }
@@ -531,7 +544,8 @@ public final class LocalUpgrade {
                             connection, "SELECT pg_current_wal_insert_lsn() + 1, txid_current()");
             // The WAL writer flushes such a commit within a few of its cycles.
             String flushed = "SELECT pg_current_wal_flush_lsn() >= " + Sql.literal(position);
-            boolean _ = Wait.until(FLUSH_TIMEOUT, POLL, () -> "t".equals(Sql.one(connection, flushed)));
+            boolean _ =
+                    Wait.until(FLUSH_TIMEOUT, POLL, () -> "t".equals(Sql.one(connection, flushed)));
             return position;
         }
     }
@@ -598,11 +612,17 @@ public final class LocalUpgrade {
     /// Kills what an earlier agent has left writing to the data directory, such as a clone.
     public void killWriters() throws IOException, InterruptedException {
         DataWriters writers = new DataWriters(settings().dataDir, new CommandRunner());
-        var _ = actions.perform(Action.KILL_ORPHANED_PROGRAMS, "an upgrade replaces the data", () -> {
-            List<OsProcess> found = writers.alive();
-            boolean _ = writers.kill();
-            return found.stream().map(process -> Long.toString(process.pid())).toList();
-        });
+        var _ =
+                actions.perform(
+                        Action.KILL_ORPHANED_PROGRAMS,
+                        "an upgrade replaces the data",
+                        () -> {
+                            List<OsProcess> found = writers.alive();
+                            boolean _ = writers.kill();
+                            return found.stream()
+                                    .map(process -> Long.toString(process.pid()))
+                                    .toList();
+                        });
         if (!writers.alive().isEmpty()) {
             throw new IOException("a process that writes to " + root + " cannot be killed");
         }

@@ -116,7 +116,8 @@ final class NewCluster {
             values.put(name, setting(old, name));
         }
         if (PostgresVersions.halvesLocks(
-                Installation.major(new DataDirectory(settings.dataDir).version()), programs.version())) {
+                Installation.major(new DataDirectory(settings.dataDir).version()),
+                programs.version())) {
             values.compute(
                     "max_locks_per_transaction",
                     (_, locks) -> Long.toString(2 * Long.parseLong(locks)));

@@ -65,7 +65,8 @@ record OldData(WorkFile work, DataStore store) {
 
     /// Ends the upgrade on this member without deleting anything. The record goes last.
     void retire() throws IOException {
-        String why = "the upgrade ends, but the old version may have commits that no other data has";
+        String why =
+                "the upgrade ends, but the old version may have commits that no other data has";
         String id = work.id();
         while (Trees.exists(SideFile.RETIRED.of(work.data().path(), id))) {
             id += "_";

@@ -43,14 +43,15 @@ final class PgUpgrade {
     /// @param next the empty new cluster
     /// @param user the role that owns the system catalogs
     PgUpgrade(
-            ServerSettings settings, Logins logins,
+            ServerSettings settings,
+            Logins logins,
             Path oldBinDir,
             Installation programs,
             Path next,
             String user) {
         this.settings = settings;
- this.logins = logins;
- data = new DataDirectory(settings.dataDir);
+        this.logins = logins;
+        data = new DataDirectory(settings.dataDir);
         this.oldBinDir = oldBinDir;
         this.programs = programs;
         this.next = next;
@@ -62,9 +63,7 @@ final class PgUpgrade {
         ServerAddress address = logins.localAddress(true);
         // The new server gets the next port, because both numbers must differ.
         int port = address.firstPort();
-        try (ToolLogin login =
-                logins.forTool(
-                        address, settings.superuser, settings.database)) {
+        try (ToolLogin login = logins.forTool(address, settings.superuser, settings.database)) {
             run(
                     command(
                                     login.directory(),
@@ -81,22 +80,20 @@ final class PgUpgrade {
     void convert() throws IOException, InterruptedException {
         // The options pass through a shell, so they name only files with plain names.
         try (ScratchDirectory scratch = ScratchDirectory.create("tamada-")) {
- Path directory = scratch.path();
+            Path directory = scratch.path();
             Path hba = Files.writeString(directory.resolve("pg_hba.conf"), "local all all trust\n");
             Path conf =
                     Files.writeString(
                             directory.resolve("postgresql.conf"),
                             "include "
-                                    + ConfigFiles.quoted(new ConfigFiles(() -> settings, data).conf().toString())
+                                    + ConfigFiles.quoted(
+                                            new ConfigFiles(() -> settings, data).conf().toString())
                                     + "\n");
             // Without a command the server keeps its WAL, and its shutdowns wait for no archiver.
             String noArchiver =
                     " -c archive_command="
-                            + (data.version().atLeast(150_000)
-                                    ? " -c archive_library="
-                                    : "");
-            String noTriggers =
-                    SessionOptions.againstTriggers(data.version().number(), true);
+                            + (data.version().atLeast(150_000) ? " -c archive_library=" : "");
+            String noTriggers = SessionOptions.againstTriggers(data.version().number(), true);
             run(
                     command(
                             directory,

@@ -27,5 +27,4 @@ final class RawControl {
         bytes.get(content);
         return HexFormat.of().formatHex(content);
     }
-
 }

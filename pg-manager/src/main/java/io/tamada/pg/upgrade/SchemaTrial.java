@@ -31,7 +31,8 @@ final class SchemaTrial {
     /// @param sockets where the temporary server listens, and trusts `user`
     /// @return the first distinct errors
     static List<String> errors(
-            ServerSettings settings, Logins logins,
+            ServerSettings settings,
+            Logins logins,
             Installation programs,
             Path dump,
             Path sockets,

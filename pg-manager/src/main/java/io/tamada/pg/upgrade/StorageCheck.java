@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
 /// @param from the major version of the data
 /// @param to the new major version
 /// @param remarks receives the findings
-record StorageCheck(DataDirectory cluster, Sql.Target local, int from, int to, List<Remark> remarks) {
+record StorageCheck(
+        DataDirectory cluster, Sql.Target local, int from, int to, List<Remark> remarks) {
     private static final String MANUALLY = "use the manual procedure";
     private static final long MEGABYTE = 1 << 20;
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");

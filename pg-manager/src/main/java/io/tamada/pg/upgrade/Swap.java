@@ -24,7 +24,6 @@ final class Swap {
     private static final String FORWARD = "the new version takes the place of the old";
     static final String BACK = "the upgrade is rolled back";
 
-
     private final WorkFile work;
     private final DataStore store;
     private final Volume data;
@@ -32,7 +31,7 @@ final class Swap {
     Swap(WorkFile work, DataStore store) {
         this.work = work;
         this.store = store;
-data = work.data();
+        data = work.data();
     }
 
     /// Deletes an incomplete new version. Its tablespace directories exist only from
@@ -52,7 +51,9 @@ data = work.data();
     void forward() throws IOException {
         if (work.isLinked() && Trees.exists(data.next())) {
             store.move(
-                    data.path().resolve(RawControl.FILE), data.path().resolve(RawControl.DISABLED), FORWARD);
+                    data.path().resolve(RawControl.FILE),
+                    data.path().resolve(RawControl.DISABLED),
+                    FORWARD);
         }
         for (Volume volume : work.volumes()) {
             if (Trees.exists(volume.next())) {
@@ -82,13 +83,18 @@ data = work.data();
     /// point it stays.
     ///
     /// @return false if it stays
-    static boolean vacate(DataStore store, Path location, int version, Path aside) throws IOException {
+    static boolean vacate(DataStore store, Path location, int version, Path aside)
+            throws IOException {
         List<Path> own = Trees.ofVersion(location, version);
         try {
             Trees.moveInto(store, own, aside, location, "a clone needs the location empty");
             return true;
         } catch (FileSystemException e) {
-            LOG.log(System.Logger.Level.WARNING, "{0} stays in place, where it prevents a clone: {1}", own.getFirst(), e.toString());
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "{0} stays in place, where it prevents a clone: {1}",
+                    own.getFirst(),
+                    e.toString());
             return false;
         }
     }
@@ -154,8 +160,16 @@ data = work.data();
             pointWal(data.path(), wal);
         }
         for (Volume tablespace : work.tablespaces()) {
-            Trees.moveInto(store, DataDirectory.entries(tablespace.old()), tablespace.path(), tablespace.old(), BACK);
+            Trees.moveInto(
+                    store,
+                    DataDirectory.entries(tablespace.old()),
+                    tablespace.path(),
+                    tablespace.old(),
+                    BACK);
         }
-        store.move(data.path().resolve(RawControl.DISABLED), data.path().resolve(RawControl.FILE), BACK);
+        store.move(
+                data.path().resolve(RawControl.DISABLED),
+                data.path().resolve(RawControl.FILE),
+                BACK);
     }
 }

@@ -39,7 +39,8 @@ final class Trees {
     }
 
     /// Moves entries into a directory, which is created like another if there are any.
-    static void moveInto(DataStore store, List<Path> entries, Path directory, Path like, String why) throws IOException {
+    static void moveInto(DataStore store, List<Path> entries, Path directory, Path like, String why)
+            throws IOException {
         if (!entries.isEmpty()) {
             store.moveInto(entries, create(directory, like), why);
         }

@@ -94,16 +94,18 @@ final class UpgradeCheck {
     private boolean delayed;
 
     UpgradeCheck(
-            ServerSettings settings, Logins logins, Actions actions,
+            ServerSettings settings,
+            Logins logins,
+            Actions actions,
             Installation programs,
             Set<String> members,
             boolean hasHook,
             Consumer<String> progress) {
         this.progress = progress;
         this.settings = settings;
- this.logins = logins;
- this.actions = actions;
- cluster = new DataDirectory(settings.dataDir);
+        this.logins = logins;
+        this.actions = actions;
+        cluster = new DataDirectory(settings.dataDir);
         this.old = LocalUpgrade.programs(settings);
         this.programs = programs;
         this.members = members;
@@ -277,8 +279,7 @@ final class UpgradeCheck {
     private void checkArchiver(Connection server, boolean primary)
             throws IOException, SQLException {
         String mode = NewCluster.setting(server, "archive_mode");
-        int waiting =
-                mode.equals("off") ? 0 : ArchiveBacklog.files(cluster.walDirectory()).size();
+        int waiting = mode.equals("off") ? 0 : ArchiveBacklog.files(cluster.walDirectory()).size();
         boolean fails =
                 waiting > 0
                         && "t"
@@ -319,7 +320,11 @@ final class UpgradeCheck {
 
     /// Nothing would deliver these files once the system identifier has changed.
     private void checkSpool() throws IOException, InterruptedException {
-        int waiting = Archive.missedInSpool(cluster, new ControlFile(cluster, new Binaries(() -> settings), new CommandRunner()));
+        int waiting =
+                Archive.missedInSpool(
+                        cluster,
+                        new ControlFile(
+                                cluster, new Binaries(() -> settings), new CommandRunner()));
         if (waiting > 0) {
             problem(
                     waiting + " WAL files from before a change of roles are not archived",
@@ -370,7 +375,8 @@ final class UpgradeCheck {
         return SideFile.UPGRADE_CHECK.of(data.path());
     }
 
-    static void removeScratch(Actions actions, Volume data) throws IOException, InterruptedException {
+    static void removeScratch(Actions actions, Volume data)
+            throws IOException, InterruptedException {
         if (Trees.exists(scratch(data))) {
             Installation.kill(actions, scratch(data), scratch(data).resolve("new"));
             FileTrees.delete(scratch(data));
@@ -383,7 +389,7 @@ final class UpgradeCheck {
         removeScratch(actions, data);
         Path next = Trees.create(scratch(data), data.path()).resolve("new");
         try (ScratchDirectory temporary = ScratchDirectory.create("tamada-")) {
- Path sockets = temporary.path();
+            Path sockets = temporary.path();
             String user = NewCluster.create(settings, server, target(), next, null, false);
             progress.accept("checking the extensions");
             attempt(
@@ -408,7 +414,9 @@ final class UpgradeCheck {
                         whileRunning(
                                 next,
                                 sockets,
-                                List.of("--config-file=" + new ConfigFiles(() -> settings, cluster).conf()),
+                                List.of(
+                                        "--config-file="
+                                                + new ConfigFiles(() -> settings, cluster).conf()),
                                 () -> {});
                     });
         } finally {
@@ -426,7 +434,9 @@ final class UpgradeCheck {
                     List.of(),
                     () ->
                             errors.addAll(
-                                    SchemaTrial.errors(settings, logins,
+                                    SchemaTrial.errors(
+                                            settings,
+                                            logins,
                                             programs,
                                             next.resolveSibling("schema.sql"),
                                             sockets,
@@ -447,8 +457,7 @@ final class UpgradeCheck {
     private void checkExtensions(Path sockets, String user) throws SQLException {
         try (Connection next =
                 Sql.open(
-                        logins
-                                .target(
+                        logins.target(
                                         new ServerAddress(sockets.toString(), "5432"),
                                         new Credentials(user, null, null, Map.of()),
                                         "postgres")
@@ -494,12 +503,19 @@ final class UpgradeCheck {
         argv.addAll(options);
         OsProcess server = DetachedLauncher.launch(argv, data, log, Map.of());
         try {
-            boolean _ = Wait.until(settings.startTimeout, POLL, () -> server == null || !server.isAlive() || isReady(data));
+            boolean _ =
+                    Wait.until(
+                            settings.startTimeout,
+                            POLL,
+                            () -> server == null || !server.isAlive() || isReady(data));
             if (server == null || !server.isAlive() || !isReady(data)) {
-                throw new IOException(Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
-                        .filter(line -> !line.matches(".*(starting PostgreSQL|listening on|is shut down).*"))
-                        .limit(20)
-                        .collect(Collectors.joining(" | ")));
+                throw new IOException(
+                        Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
+                                .filter(line ->
+                                        !line.matches(
+                                                ".*(starting PostgreSQL|listening on|is shut down).*"))
+                                .limit(20)
+                                .collect(Collectors.joining(" | ")));
             }
             part.run();
         } finally {

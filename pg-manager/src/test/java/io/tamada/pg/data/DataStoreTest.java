@@ -30,10 +30,24 @@ class DataStoreTest {
     @BeforeEach
     void open() {
         root = folder.resolve("data");
-        Map<String, Object> section = Map.of("data_dir", root.toString(), "pgpass", folder.resolve("pgpass").toString(), "bin_dir", folder.resolve("no-programs").toString());
+        Map<String, Object> section =
+                Map.of(
+                        "data_dir",
+                        root.toString(),
+                        "pgpass",
+                        folder.resolve("pgpass").toString(),
+                        "bin_dir",
+                        folder.resolve("no-programs").toString());
         Actions actions = new Actions(() -> false);
         var _ = actions.reportTo(journal::add);
-        store = DataStore.of(ServerSettings.of("test", MemberName.of("one"), ConfigDocument.of(section), ConfigDocument.EMPTY), actions);
+        store =
+                DataStore.of(
+                        ServerSettings.of(
+                                "test",
+                                MemberName.of("one"),
+                                ConfigDocument.of(section),
+                                ConfigDocument.EMPTY),
+                        actions);
     }
 
     private Path file(String name) throws IOException {
@@ -101,11 +115,13 @@ class DataStoreTest {
         clone.start(List.of(), List.of(), "of a test");
         clone.abandon("nothing was written");
 
-        assertThat(journal).singleElement().satisfies(entry -> {
-            assertThat(entry.id()).isEqualTo("delete-data");
-            assertThat(entry.text()).endsWith(root.toString());
-            assertThat(entry.because()).isEqualTo("of a test");
-        });
+        assertThat(journal)
+                .singleElement()
+                .satisfies(entry -> {
+                    assertThat(entry.id()).isEqualTo("delete-data");
+                    assertThat(entry.text()).endsWith(root.toString());
+                    assertThat(entry.because()).isEqualTo("of a test");
+                });
     }
 
     @Test

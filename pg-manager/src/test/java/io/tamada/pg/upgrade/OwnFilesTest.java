@@ -14,15 +14,33 @@ import org.junit.jupiter.api.io.TempDir;
 class OwnFilesTest {
 
     @Test
-    void whatDescribesTheOldServerStaysBehind(@TempDir Path old, @TempDir Path next) throws IOException {
-        List<String> carried = List.of("server.key", "postgresql.conf", "pg_hba.conf.backup", "patroni.dynamic.json", "tamada.slots", "tamada.yml");
-        List<String> left = List.of("postmaster.pid", "backup_label.old", "standby.signal", ".s.PGSQL.5432.lock", "postgresql.started.json", "tamada.history", "tamada.origin", "tamada.upgrade");
+    void whatDescribesTheOldServerStaysBehind(@TempDir Path old, @TempDir Path next)
+            throws IOException {
+        List<String> carried =
+                List.of(
+                        "server.key",
+                        "postgresql.conf",
+                        "pg_hba.conf.backup",
+                        "patroni.dynamic.json",
+                        "tamada.slots",
+                        "tamada.yml");
+        List<String> left =
+                List.of(
+                        "postmaster.pid",
+                        "backup_label.old",
+                        "standby.signal",
+                        ".s.PGSQL.5432.lock",
+                        "postgresql.started.json",
+                        "tamada.history",
+                        "tamada.origin",
+                        "tamada.upgrade");
         for (String name : Stream.concat(carried.stream(), left.stream()).toList()) {
             Files.createFile(old.resolve(name));
         }
 
         OwnFiles.carry(old, next);
 
-        assertThat(DataDirectory.names(next, _ -> true)).containsExactlyInAnyOrderElementsOf(carried);
+        assertThat(DataDirectory.names(next, _ -> true))
+                .containsExactlyInAnyOrderElementsOf(carried);
     }
 }

@@ -54,7 +54,14 @@ class PgUpgradeTest {
             Files.delete(old.data().resolve(WORKERS_FILE));
             Map<String, String> before = new HashMap<>(programs(from).control(old.data()));
 
-            new PgUpgrade(old.site().settings, old.site().logins, programs(from).binDir(), programs(to), next, user).convert();
+            new PgUpgrade(
+                            old.site().settings,
+                            old.site().logins,
+                            programs(from).binDir(),
+                            programs(to),
+                            next,
+                            user)
+                    .convert();
 
             assertThat(old.data().resolve(WORKERS_FILE)).doesNotExist();
             assertThat(next.resolve(WORKERS_FILE)).doesNotExist();

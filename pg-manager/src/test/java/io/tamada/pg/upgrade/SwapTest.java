@@ -111,9 +111,12 @@ class SwapTest {
         }
 
         Path old = folder.resolve("data.upgrade/old");
-        assertThat(journal).extracting(action -> action.id() + " " + action.text())
-                .anyMatch(line -> line.startsWith("move-version") && line.endsWith(data + " to " + old))
-                .anyMatch(line -> line.startsWith("delete-old-version") && line.contains(old.toString()));
+        assertThat(journal)
+                .extracting(action -> action.id() + " " + action.text())
+                .anyMatch(line ->
+                        line.startsWith("move-version") && line.endsWith(data + " to " + old))
+                .anyMatch(line ->
+                        line.startsWith("delete-old-version") && line.contains(old.toString()));
     }
 
     /// Does the first renames of a swap, as an agent that was then killed.
