@@ -96,7 +96,7 @@ public final class DataCreation {
     }
 
     /// A file operation.
-    interface FileWork<T> {
+    public interface FileWork<T> {
         T run() throws IOException;
     }
 }

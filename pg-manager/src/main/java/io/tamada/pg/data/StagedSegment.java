@@ -11,7 +11,7 @@ import java.nio.file.Path;
 public final class StagedSegment {
 
     /// Writes the segment to a file, and flushes it.
-    interface Content<E extends Exception> {
+    public interface Content<E extends Exception> {
         void write(Path file) throws IOException, E;
     }
 
