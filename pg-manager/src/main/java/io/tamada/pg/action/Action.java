@@ -36,11 +36,26 @@ public enum Action {
             InPause.ALLOWED,
             "erase abandoned WAL",
             "a rewind has left segments that go on past the fork point"),
-    MOVE_VERSION(InPause.ALLOWED, "move the data of a version", "a major upgrade exchanges the versions, is rolled back, or ends without deleting the old one"),
-    DELETE_OLD_VERSION(InPause.ALLOWED, "delete data of the old version", "the new version has run on its table files, or the upgrade is finished"),
-    DELETE_NEW_VERSION(InPause.ALLOWED, "delete data of the new version", "no server has run on it, and the upgrade begins again or is given up"),
-    DELETE_UPGRADE_WORK(InPause.ALLOWED, "delete the work directories of an upgrade", "the upgrade or its rollback has ended"),
-    KILL_UPGRADE_PROGRAMS(InPause.ALLOWED, "kill the programs of an upgrade", "a step or a check was interrupted, and they are still running"),
+    MOVE_VERSION(
+            InPause.ALLOWED,
+            "move the data of a version",
+            "a major upgrade exchanges the versions, is rolled back, or ends without deleting the old one"),
+    DELETE_OLD_VERSION(
+            InPause.ALLOWED,
+            "delete data of the old version",
+            "the new version has run on its table files, or the upgrade is finished"),
+    DELETE_NEW_VERSION(
+            InPause.ALLOWED,
+            "delete data of the new version",
+            "no server has run on it, and the upgrade begins again or is given up"),
+    DELETE_UPGRADE_WORK(
+            InPause.ALLOWED,
+            "delete the work directories of an upgrade",
+            "the upgrade or its rollback has ended"),
+    KILL_UPGRADE_PROGRAMS(
+            InPause.ALLOWED,
+            "kill the programs of an upgrade",
+            "a step or a check was interrupted, and they are still running"),
 
     // The archive.
     GIVE_UP_RESTORE(

@@ -53,7 +53,7 @@ public final class NewData {
         return obstacle != null ? obstacle : store.beginBootstrap();
     }
 
-    /// Leaves the data [DataState.Recovering].
+    /// Leaves the data [io.tamada.pg.data.DataState.Recovering].
     ///
     /// @return null on success, otherwise the reason
     @Nullable String create(ServerSettings settings, TaskProgress progress)

@@ -204,7 +204,8 @@ public final class ControlFile {
     /// Reads the file of any data once, with the program of that data's version.
     ///
     /// @return the output lines by label
-    public static Map<String, String> readWith(Path program, DataDirectory data) throws IOException, InterruptedException {
+    public static Map<String, String> readWith(Path program, DataDirectory data)
+            throws IOException, InterruptedException {
         CommandResult result = describe(new CommandRunner(), program.toString(), data.root());
         if (!result.succeeded()) {
             throw new IOException(result.problem("pg_controldata"));
