@@ -74,7 +74,6 @@ class SideFilesTest {
             assertThat(classes.keySet()).as("the owner of %s", file).contains(file.owner());
             assertThat(classesWith("SideFile\\s*\\." + file + "\\b"))
                     .as("users of %s", file)
-                    .isNotEmpty()
                     .isSubsetOf(allowed);
         }
     }

@@ -101,7 +101,7 @@ public enum SideFile {
     RESTORE_STATE(
             INSIDE,
             "pg_snapshots/tamada.*",
-            "RestoreGate",
+            "RestoreScript",
             new Fates(REMOVED, REMOVED, REMOVED, REMOVED),
             "The state of that script, until the next start of the server."),
     UPGRADE_CATALOGS(
