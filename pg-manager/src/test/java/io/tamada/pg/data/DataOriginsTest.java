@@ -68,6 +68,7 @@ class DataOriginsTest extends ServerFixture {
         Lsn end = Objects.requireNonNull(primary.manager.endOfWal(primary.soon()));
 
         assertThat(end.minus(flushed)).isBetween(0L, 100_000L);
-        assertThat(primary.look().control().state()).isEqualTo(ControlData.State.IN_PRODUCTION);
+        ControlData control = Objects.requireNonNull(primary.look().control());
+        assertThat(control.state()).isEqualTo(ControlData.State.IN_PRODUCTION);
     }
 }
