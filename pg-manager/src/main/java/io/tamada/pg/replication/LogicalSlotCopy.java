@@ -7,6 +7,8 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.action.Action;
+import io.tamada.pg.action.Actions;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.login.Logins;
@@ -25,6 +27,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,6 +54,7 @@ final class LogicalSlotCopy {
     private final ControlFile control;
     private final KeptSession sql;
     private final Logins logins;
+    private final Actions actions;
 
     private record Slot(SlotState state, SlotSnapshots snapshots) {}
 
@@ -63,13 +67,15 @@ final class LogicalSlotCopy {
             DataDirectory data,
             ControlFile control,
             KeptSession sql,
-            Logins logins) {
+            Logins logins,
+            Actions actions) {
         this.time = time;
         this.settings = settings;
         this.data = data;
         this.control = control;
         this.sql = sql;
         this.logins = logins;
+        this.actions = actions;
     }
 
     /// Returns why these slots cannot be copied now; null if no reason is known.
@@ -223,7 +229,24 @@ final class LogicalSlotCopy {
         }
     }
 
-    private static void install(Path slots, String name, byte[] state) throws IOException {
+    /// Each way takes one rename, because PostgreSQL does not start with a slot's directory that
+    /// lacks its state file.
+    private void install(Path slots, String name, byte[] state) throws IOException {
+        Path file = slots.resolve(name).resolve("state");
+        if (Files.exists(slots.resolve(name))) {
+            actions.perform(
+                    Action.DROP_STUCK_SLOT,
+                    "it is unusable, and a copy of the leader's slot replaces it",
+                    () ->
+                            DurableFiles.write(file, state, DurableFiles.permissionsIn(slots))
+                                    ? List.of(name)
+                                    : List.of());
+        } else {
+            create(slots, name, state);
+        }
+    }
+
+    private static void create(Path slots, String name, byte[] state) throws IOException {
         var permissions =
                 PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(slots));
         Path temporary = slots.resolve(name + ".tmp");
@@ -235,9 +258,6 @@ final class LogicalSlotCopy {
         boolean _ =
                 DurableFiles.write(
                         temporary.resolve("state"), state, DurableFiles.permissionsIn(slots));
-        Path target = slots.resolve(name);
-        Files.deleteIfExists(target.resolve("state"));
-        Files.deleteIfExists(target);
-        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temporary, slots.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -8,6 +8,7 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
+import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.guard.Leases;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
@@ -74,6 +76,25 @@ class LogicalSlotCopyTest extends ServerFixture {
                         standby.sql(
                                 "SELECT count(*) FROM pg_logical_slot_peek_changes('events', null, null) WHERE data ~ 'INSERT'"))
                 .isEqualTo("100");
+    }
+
+    /// PostgreSQL does not start with a slot's directory that lacks its state file.
+    @Test
+    void aSecondCopyReplacesTheFirstInOneStepAndIsInTheJournal() throws IOException {
+        List<ServerAction> journal = new CopyOnWriteArrayList<>();
+        var _ = standby.manager.onAction(journal::add);
+        copy();
+        assertThat(journal).extracting(ServerAction::id).doesNotContain("drop-stuck-slot");
+        leader.sql("SELECT pg_drop_replication_slot('events')");
+        leader.sql(CREATE);
+        // An immediate shutdown leaves this file if the slot was being saved.
+        Files.createFile(standby.data().resolve("pg_replslot/events/state.tmp"));
+
+        copy();
+
+        String position = "SELECT restart_lsn FROM pg_replication_slots WHERE slot_name = 'events'";
+        assertThat(standby.sql(position)).isEqualTo(leader.sql(position));
+        assertThat(journal).extracting(ServerAction::id).containsOnlyOnce("drop-stuck-slot");
     }
 
     @Test
