@@ -91,7 +91,7 @@ public final class Replication {
         copies = new LogicalSlotCopy(time, settings, data, control, sql, logins, actions);
         check = new CopyCheck(background, settings, data, sql, logins, actions);
         source = new ReplicationSource(data, programs, role, configuration, callbacks);
-        commits = new WaitingCommits(background, sql, checkpointer, actions);
+        commits = new WaitingCommits(background, sql, checkpointer, actions, CommitRelease::pause);
         names =
                 new SynchronousNames(
                         time,

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 
 /// Carries out [CommitRelease] in the background, after each change of `synchronous_standby_names`
 /// on a primary.
@@ -34,6 +35,7 @@ final class WaitingCommits {
     private final KeptSession sql;
     private final Checkpointer checkpointer;
     private final Actions actions;
+    private final BiFunction<CommitRelease, Integer, Duration> pauses;
     private final Job job;
 
     /// Whether the last probe found a primary without synchronous standbys.
@@ -42,8 +44,14 @@ final class WaitingCommits {
     /// Ends the pauses of the release in progress, so that a later one does not wait for it.
     private CountDownLatch replaced = new CountDownLatch(1);
 
+    /// @param pauses see [CommitRelease#pause]
     WaitingCommits(
-            Background background, KeptSession sql, Checkpointer checkpointer, Actions actions) {
+            Background background,
+            KeptSession sql,
+            Checkpointer checkpointer,
+            Actions actions,
+            BiFunction<CommitRelease, Integer, Duration> pauses) {
+        this.pauses = pauses;
         this.sql = sql;
         this.checkpointer = checkpointer;
         this.actions = actions;
@@ -108,7 +116,7 @@ final class WaitingCommits {
                                         "synchronous_standby_names is empty, but the checkpointer has not read it yet",
                                         this::cancelWhileNeeded);
                     }
-                    pause = step.pause(writes);
+                    pause = pauses.apply(step, writes);
                 } catch (SQLException _) {
                     if (++failures == FAILURES_MAX) {
                         // The next probe that finds the names empty begins again.
@@ -139,7 +147,7 @@ final class WaitingCommits {
             Set<String> sessions = new LinkedHashSet<>();
             do {
                 sessions.addAll(cancel.run());
-            } while (goesOnAfter(CommitRelease.CANCEL_WAITS.pause(writes))
+            } while (goesOnAfter(pauses.apply(CommitRelease.CANCEL_WAITS, writes))
                     && next() == CommitRelease.CANCEL_WAITS);
             return List.copyOf(sessions);
         }

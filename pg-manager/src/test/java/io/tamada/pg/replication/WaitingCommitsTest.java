@@ -1,0 +1,95 @@
+package io.tamada.pg.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.pg.ServerFixture;
+import io.tamada.pg.TestServer;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.os.Signal;
+import io.tamada.pg.server.Checkpointer;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.Sql;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("integration")
+class WaitingCommitsTest extends ServerFixture {
+
+    private static final String CHECKPOINTER =
+            "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'";
+    private static final String WAITS =
+            "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+
+    /// A standby is named and lost, and the release for it pauses. Then none is required any more.
+    @Test
+    void aReleaseDoesNotWaitForThePauseOfAnEarlierOne() throws SQLException {
+        TestServer one = server("one");
+        one.bootstrap();
+        one.sql("CREATE TABLE public.t (i int)");
+        LocalPostgres primary = one.primary();
+        // A manager that has never looked releases nothing.
+        one.restartAgent();
+        Logins logins = Logins.of(one.serverSettings());
+        DataDirectory data = new DataDirectory(one.data());
+        CompletableFuture<Duration> longPause = new CompletableFuture<>();
+        try (Background background = new Background(TestServer.TIME);
+                KeptSession sql = new KeptSession(_ -> Sql.open(logins.local()))) {
+            Checkpointer checkpointer =
+                    new Checkpointer(
+                            data, new Postmaster(data, new Binaries(one::serverSettings)), sql);
+            WaitingCommits commits =
+                    new WaitingCommits(
+                            background,
+                            sql,
+                            checkpointer,
+                            new Actions(() -> false),
+                            (step, writes) -> {
+                                if (step != CommitRelease.WRITE_WAL) {
+                                    return step.pause(writes);
+                                }
+                                longPause.complete(Duration.ofDays(1));
+                                return longPause.join();
+                            });
+            name(one, "two");
+            AtomicBoolean last = new AtomicBoolean();
+            CompletableFuture<Void> client =
+                    CompletableFuture.runAsync(
+                            () -> {
+                                while (!last.get()) {
+                                    one.sql("INSERT INTO public.t VALUES (1)");
+                                }
+                            },
+                            Thread::startVirtualThread);
+            TestServer.awaitTrue("a commit that waits", () -> one.sql(WAITS).equals("1"));
+            last.set(true);
+            commits.standbysChanged();
+            assertThat(longPause).succeedsWithin(TestServer.PATIENCE);
+            one.process(CHECKPOINTER).signal(Signal.STOP);
+            name(one, "");
+            assertThat(client).isNotDone();
+
+            checkpointer.sessionHas("");
+            sql.drop();
+            commits.maintain(primary);
+
+            assertThat(client).succeedsWithin(TestServer.PATIENCE);
+        }
+    }
+
+    private static void name(TestServer server, String names) {
+        server.sql("ALTER SYSTEM SET synchronous_standby_names = " + Sql.literal(names));
+        server.sql("SELECT pg_reload_conf()");
+        TestServer.awaitTrue(
+                "the names", () -> server.sql("SHOW synchronous_standby_names").equals(names));
+    }
+}
