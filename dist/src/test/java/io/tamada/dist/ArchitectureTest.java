@@ -159,7 +159,6 @@ class ArchitectureTest {
                     "source",
                     "timeline",
                     "archive",
-                    "instance",
                     "config.trial",
                     "config",
                     "replication",

@@ -99,7 +99,7 @@ public final class PostgresManager implements PostgresControl {
     /// Sets the last known dynamic configuration. Call this before the engine starts, so that a
     /// server started before the first [PostgresOrder.Configure] uses that configuration.
     public void expect(ClusterSettings cluster) {
-        parts.memory.ordered.expect(cluster);
+        parts.ordered.expect(cluster);
     }
 
     /// Replaces the settings. The next [PostgresOrder.Configure] applies them to the configuration
@@ -191,11 +191,11 @@ public final class PostgresManager implements PostgresControl {
         Consumer<LocalPostgres> probed = parts.callbacks.probeBegins();
         Probes.Look look = parts.probes.look(by);
         LocalPostgres seen = look.seen();
-        boolean bootstrapping = parts.memory.creation.isBootstrapping();
+        boolean bootstrapping = parts.creation.isBootstrapping();
         if (!bootstrapping) {
             probed.accept(look.asked());
         }
-        parts.memory.taskProblems.observe(seen);
+        parts.taskProblems.observe(seen);
         parts.dataProbe.look(seen, parts.probes.history(seen));
         parts.replication.observe(look.asked(), bootstrapping);
         parts.archive.observe(look.asked(), seen, parts.dataProbe.facts().history());
@@ -234,19 +234,19 @@ public final class PostgresManager implements PostgresControl {
         return parts.dataProbe
                 .addTo(parts.probes.facts())
                 .slotRecord(parts.replication.slotRecord())
-                .hostFault(parts.memory.hostFaults.current(time.nanos()))
+                .hostFault(parts.hostFaults.current(time.nanos()))
                 .build();
     }
 
     @Override
     public void announceRole(boolean leads) {
-        parts.callbacks.announce(leads, parts.memory.run.state(), parts.memory.role.current());
+        parts.callbacks.announce(leads, parts.run.state(), parts.role.current());
     }
 
     @Override
     public List<Problem> currentProblems() {
         return Stream.of(
-                        parts.memory.taskProblems.current(),
+                        parts.taskProblems.current(),
                         parts.checkpoint.problems(),
                         parts.probes.problems(),
                         parts.replication.problems(),
@@ -299,7 +299,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public void expectSystemId(@Nullable SystemId cluster) {
-        parts.memory.creation.expect(cluster);
+        parts.creation.expect(cluster);
     }
 
     @Override
@@ -327,7 +327,7 @@ public final class PostgresManager implements PostgresControl {
                 // A start as a standby erases the evidence that the server was promoted.
                 parts.origin.flush();
             }
-            String stranger = parts.sources.stranger(task, parts.memory.creation.cluster());
+            String stranger = parts.sources.stranger(task, parts.creation.cluster());
             TaskResult result =
                     stranger == null
                             ? parts.tasks.run(task, progress)

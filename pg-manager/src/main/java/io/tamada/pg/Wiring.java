@@ -13,6 +13,7 @@ import io.tamada.pg.bootstrap.ReplicaMethods;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.file.AutoConf;
 import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.data.DataCreation;
 import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
@@ -35,7 +36,6 @@ import io.tamada.pg.health.StorageProbe;
 import io.tamada.pg.hooks.Callbacks;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.hooks.TaskScripts;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
@@ -50,13 +50,19 @@ import io.tamada.pg.rewind.RewindSource;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.server.Fences;
 import io.tamada.pg.server.Fencing;
+import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.HostFaults;
+import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.PublishedAddress;
 import io.tamada.pg.server.ServerEvents;
 import io.tamada.pg.server.ServerLog;
-import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.ServerRole;
+import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.KeptSession;
@@ -82,6 +88,7 @@ import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
 import io.tamada.pg.timeline.OwnWal;
 import io.tamada.pg.timeline.TargetTimeline;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -90,8 +97,13 @@ import java.sql.SQLException;
 final class Wiring {
 
     // What the manager calls.
-    final ServerRuntimeState memory = new ServerRuntimeState();
-    final Actions actions = new Actions(() -> memory.ordered.cluster().paused());
+    final OrderedSettings ordered = new OrderedSettings();
+    final ServerRole role = new ServerRole();
+    final ServerRun run = new ServerRun();
+    final DataCreation creation = new DataCreation();
+    final TaskProblems taskProblems = new TaskProblems();
+    final HostFaults hostFaults = new HostFaults();
+    final Actions actions = new Actions(() -> ordered.cluster().paused());
     final Changes changes = new Changes();
     final RoleCallbacks callbacks = new RoleCallbacks(this::runCallback);
 
@@ -121,13 +133,14 @@ final class Wiring {
     final Fencing fencing;
     final Orders orders;
     final Tasks tasks;
-    final PostgresInstance instance;
 
     // What only the components share.
     private final TimeSource time;
     private final EffectiveSettings settings;
     private final CommandRunner runner = new CommandRunner();
     private final KeptSession session = new KeptSession(this::openSession);
+    private final FileState fileState = new FileState();
+    private final Fences fences = new Fences();
     private final Binaries binaries;
     private final Postmaster postmaster;
     private final DataWriters writers;
@@ -145,22 +158,22 @@ final class Wiring {
         this.settings = settings;
         this.time = time;
         background = new Background(time);
-        instance = new PostgresInstance(settings, runner, actions, session, memory.creation);
-        data = instance.data;
-        binaries = instance.binaries;
-        writers = instance.writers;
-        control = instance.control;
-        postmaster = instance.postmaster;
-        files = instance.files;
-        autoConf = instance.autoConf;
-        programs = instance.programs;
-        logins = instance.logins;
-        sources = instance.sources;
-        checkpointer = instance.checkpointer;
-        ownWal = instance.ownWal;
-        closed = instance.closed;
-        orphans = instance.orphans;
-        store = instance.store;
+        Path dataDirectory = settings.get().dataDir;
+        data = new DataDirectory(dataDirectory);
+        writers = new DataWriters(dataDirectory, runner);
+        binaries = new Binaries(settings);
+        control = new ControlFile(data, binaries, runner);
+        postmaster = new Postmaster(data, binaries);
+        files = new ConfigFiles(settings, data);
+        autoConf = new AutoConf(data);
+        programs = new Programs(data, binaries, runner);
+        logins = new Logins(settings, data, postmaster, binaries, runner);
+        sources = new SourceCheck(settings, logins);
+        checkpointer = new Checkpointer(data, postmaster, session);
+        ownWal = new OwnWal(data, control, postmaster, files);
+        closed = new ClosedStandby(data, control, postmaster, session);
+        orphans = new OrphanedProcesses(data, binaries, writers, actions);
+        store = new DataStore(settings, programs, control, writers, orphans, actions, creation);
         records = new WalRecords(data, binaries, runner);
         origin = new OriginFile(background, data, postmaster);
         lineage = new LocalLineage(data, postmaster);
@@ -178,8 +191,8 @@ final class Wiring {
                         programs,
                         runner,
                         logins,
-                        memory.ordered,
-                        memory.role,
+                        ordered,
+                        role,
                         actions);
         target = new TargetTimeline(background, data, files, closed, archive::fetchHistory);
         configuration =
@@ -191,10 +204,10 @@ final class Wiring {
                         postmaster,
                         programs,
                         session,
-                        memory.ordered,
-                        memory.files,
-                        memory.role,
-                        memory.creation::isBootstrapping,
+                        ordered,
+                        fileState,
+                        role,
+                        creation::isBootstrapping,
                         store::unwritable,
                         callbacks,
                         target,
@@ -211,8 +224,8 @@ final class Wiring {
                         session,
                         checkpointer,
                         closed,
-                        memory.ordered,
-                        memory.role,
+                        ordered,
+                        role,
                         configuration,
                         callbacks,
                         actions);
@@ -228,15 +241,15 @@ final class Wiring {
                         records,
                         logins,
                         rewindSource,
-                        memory.role);
+                        role);
         divergedWal = new DivergedWal(background, settings, store, control, records, rewindSource);
-        fencing = new Fencing(postmaster, memory.fences, memory.run, memory.role, callbacks);
+        fencing = new Fencing(postmaster, fences, run, role, callbacks);
         orders =
                 new Orders(
                         settings,
                         store,
                         postmaster,
-                        memory.creation,
+                        creation,
                         configuration,
                         replication,
                         archive,
@@ -251,30 +264,22 @@ final class Wiring {
                         start,
                         configuration,
                         store,
-                        memory.creation,
+                        creation,
                         callbacks,
-                        memory.role,
-                        memory.files);
+                        role,
+                        fileState);
         tasks = tasks(start);
         // Last, because its thread uses the other components.
         storage =
                 new StorageProbe(
                         background,
-                        memory.creation,
+                        creation,
                         data,
                         postmaster::checkedFault,
                         changes::notifyListeners,
                         this::maintainFiles);
         dataProbe =
-                new DataProbe(
-                        time,
-                        settings,
-                        store,
-                        postmaster,
-                        memory.ordered,
-                        origin,
-                        lineage,
-                        storage);
+                new DataProbe(time, settings, store, postmaster, ordered, origin, lineage, storage);
     }
 
     private Tasks tasks(ServerStart start) {
@@ -293,10 +298,10 @@ final class Wiring {
                                 session,
                                 actions,
                                 changes,
-                                memory.taskProblems),
+                                taskProblems),
                         taskScripts,
                         archive,
-                        new ServerEvents(memory.run, memory.role, callbacks, changes));
+                        new ServerEvents(run, role, callbacks, changes));
         Bootstrap bootstrap =
                 new Bootstrap(
                         settings,
@@ -307,7 +312,7 @@ final class Wiring {
                         stop,
                         configuration,
                         callbacks,
-                        memory.role);
+                        role);
         BaseBackup baseBackup = new BaseBackup(settings, data, programs, binaries, logins, runner);
         Cloning cloning =
                 new Cloning(
@@ -315,14 +320,14 @@ final class Wiring {
                         programs,
                         postmaster,
                         files,
-                        new ReplicaMethods(settings, store, logins, baseBackup, memory.creation),
+                        new ReplicaMethods(settings, store, logins, baseBackup, creation),
                         divergedWal,
                         callbacks,
-                        memory.role,
-                        memory.run);
+                        role,
+                        run);
         CrashRecovery crashRecovery =
                 new CrashRecovery(
-                        store, programs, binaries, control, postmaster, files, writers, memory.run);
+                        store, programs, binaries, control, postmaster, files, writers, run);
         Rewind rewind =
                 new Rewind(
                         store,
@@ -341,13 +346,13 @@ final class Wiring {
                                 writers,
                                 archive,
                                 rewindSource),
-                        memory.role,
-                        memory.run);
+                        role,
+                        run);
         return new Tasks(
                 settings,
                 postmaster,
                 orphans,
-                memory.fences,
+                fences,
                 bootstrap,
                 cloning,
                 crashRecovery,
@@ -360,27 +365,20 @@ final class Wiring {
                         stop,
                         rewind,
                         cloning,
-                        memory.ordered,
-                        memory.creation,
-                        memory.taskProblems),
+                        ordered,
+                        creation,
+                        taskProblems),
                 starts,
-                new Stops(postmaster, stop, archive, configuration, callbacks, memory.taskProblems),
+                new Stops(postmaster, stop, archive, configuration, callbacks, taskProblems),
                 new Restarts(
-                        settings,
-                        data,
-                        postmaster,
-                        programs,
-                        configuration,
-                        memory.role,
-                        stop,
-                        starts),
+                        settings, data, postmaster, programs, configuration, role, stop, starts),
                 new Promotion(
                         background,
                         data,
                         postmaster,
                         session,
                         closed,
-                        memory.role,
+                        role,
                         configuration,
                         changes,
                         target,
@@ -410,18 +408,17 @@ final class Wiring {
                         checkpointer,
                         ownWal,
                         new StandbyTimeline(data, logins),
-                        memory.ordered,
-                        memory.role,
-                        memory.files,
+                        ordered,
+                        role,
+                        fileState,
                         changes,
                         replication);
-        StoppedProbe stopped =
-                new StoppedProbe(data, control, postmaster, store, memory.run, memory.hostFaults);
+        StoppedProbe stopped = new StoppedProbe(data, control, postmaster, store, run, hostFaults);
         return new Probes(
                 time,
                 data,
                 session,
-                memory.ordered,
+                ordered,
                 target,
                 new ServerStateProbe(
                         time,
@@ -429,24 +426,16 @@ final class Wiring {
                         control,
                         postmaster,
                         session,
-                        memory.creation,
-                        memory.run,
-                        memory.role,
+                        creation,
+                        run,
+                        role,
                         changes,
                         stopped,
                         answers,
                         walDetector),
                 answers,
                 new ClosedStandbyProbe(
-                        time,
-                        data,
-                        files,
-                        programs,
-                        postmaster,
-                        closed,
-                        memory.creation,
-                        memory.role,
-                        memory.files),
+                        time, data, files, programs, postmaster, closed, creation, role, fileState),
                 walDetector,
                 new HealthWatch(
                         time,
@@ -454,8 +443,8 @@ final class Wiring {
                         postmaster,
                         session,
                         runner,
-                        memory.creation,
-                        memory.ordered,
+                        creation,
+                        ordered,
                         walDetector,
                         new ConnectionCheck(background, postmaster, logins, session, changes)),
                 new StandbyWatch(background, session, changes),
@@ -471,15 +460,7 @@ final class Wiring {
                 archive,
                 new StartChecks(data, store, programs, postmaster, orphans, writers),
                 new PreparedRecovery(
-                        settings,
-                        data,
-                        control,
-                        files,
-                        programs,
-                        store,
-                        logins,
-                        sources,
-                        memory.role),
+                        settings, data, control, files, programs, store, logins, sources, role),
                 new StartFiles(
                         settings,
                         data,
@@ -489,24 +470,15 @@ final class Wiring {
                         store,
                         archive,
                         configuration,
-                        memory.ordered,
-                        memory.role,
-                        memory.files),
+                        ordered,
+                        role,
+                        fileState),
                 new StartDirectories(settings, data, files, autoConf, programs, postmaster),
-                new Launch(
-                        time,
-                        settings,
-                        data,
-                        binaries,
-                        files,
-                        postmaster,
-                        memory.fences,
-                        memory.run,
-                        changes),
-                new Readiness(time, data, postmaster, session, closed, memory.creation),
+                new Launch(time, settings, data, binaries, files, postmaster, fences, run, changes),
+                new Readiness(time, data, postmaster, session, closed, creation),
                 checkpointer,
-                memory.run,
-                memory.hostFaults,
+                run,
+                hostFaults,
                 changes);
     }
 
@@ -516,14 +488,14 @@ final class Wiring {
 
     private Connection openSession(Sql.Replication kind) throws SQLException {
         Sql.Target local = logins.local().replicating(kind);
-        return memory.creation.isBootstrapping() ? logins.openRestored(local) : Sql.open(local);
+        return creation.isBootstrapping() ? logins.openRestored(local) : Sql.open(local);
     }
 
     /// Periodic file maintenance. Runs on the thread of the storage probe.
     private void maintainFiles() throws InterruptedException {
         ServerLog.bound(ServerLog.file(settings.get(), data));
         lineage.save();
-        memory.hostFaults.checkPrograms(runner);
+        hostFaults.checkPrograms(runner);
         configuration.recheck();
     }
 

@@ -17,7 +17,6 @@ import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.guard.Leases;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
@@ -152,7 +151,7 @@ class RealPostgresTest extends ServerFixture {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);
-        PostgresInstance instance = two.site();
+        ServerParts instance = two.site();
         Command promote =
                 Command.of(
                         instance.binaries.path("pg_ctl"), "promote", "-D", two.data().toString());

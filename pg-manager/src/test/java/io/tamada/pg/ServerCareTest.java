@@ -17,7 +17,6 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.guard.Leases;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
@@ -209,7 +208,7 @@ class ServerCareTest extends ServerFixture {
     void aBaseBackupDoesNotTakePartUnderTheMembersName() throws Exception {
         TestServer one = server("one");
         one.bootstrap();
-        PostgresInstance site = one.site();
+        ServerParts site = one.site();
         try (ToolLogin login =
                 site.logins.forTool(
                         site.logins.localAddress(false),

@@ -20,16 +20,12 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.action.Actions;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.internal.Credentials;
-import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.internal.FreePorts;
 import java.nio.file.Path;
@@ -142,24 +138,12 @@ public final class TestServer implements AutoCloseable {
     }
 
     /// Its parts apart from the manager's, with a session of their own.
-    public PostgresInstance site() {
+    public ServerParts site() {
         return site(settings());
     }
 
-    public static PostgresInstance site(PostgresSettings settings) {
-        PostgresInstance unconnected =
-                new PostgresInstance(
-                        settings::server,
-                        new CommandRunner(),
-                        new Actions(() -> false),
-                        new KeptSession(_ -> {
-                            throw new SQLException("not used");
-                        }));
-        return new PostgresInstance(
-                settings::server,
-                unconnected.runner,
-                unconnected.actions,
-                new KeptSession(kind -> Sql.open(unconnected.logins.local().replicating(kind))));
+    public static ServerParts site(PostgresSettings settings) {
+        return new ServerParts(settings.server());
     }
 
     /// A new manager over the same data, as after a restart of the agent.
@@ -357,7 +341,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     public Connection connect(Credentials as) throws SQLException {
-        PostgresInstance site = site();
+        ServerParts site = site();
         return Sql.open(
                 site.logins
                         .target(site.logins.localAddress(false), as, "postgres")

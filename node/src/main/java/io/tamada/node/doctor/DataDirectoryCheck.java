@@ -1,7 +1,5 @@
 package io.tamada.node.doctor;
 
-import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.format.ControlFile;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Initialization;
@@ -10,7 +8,9 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
+import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OwnUser;
 import io.tamada.pg.rewind.DivergedWal;
 import io.tamada.pg.settings.ServerSettings;
@@ -20,7 +20,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

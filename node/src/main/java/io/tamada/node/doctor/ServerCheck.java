@@ -1,14 +1,12 @@
 package io.tamada.node.doctor;
 
-import io.tamada.pg.format.PostmasterFile;
 import io.tamada.configuration.HostPort;
 import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.PostgresKeys;
+import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.source.LoginRehearsal;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -23,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class ServerCheck implements Check {
 
     private static final String NAME = "server";
-
 
     @Override
     public List<Diagnosis> examine(DiagnosticContext context) {
@@ -75,7 +72,9 @@ final class ServerCheck implements Check {
             return own;
         }
         PostmasterFile file = PostmasterFile.read(context.dataDir());
-        return file != null && file.socketDirectory().startsWith("/") ? new Server(file.socketDirectory(), own.port()) : own;
+        return file != null && file.socketDirectory().startsWith("/")
+                ? new Server(file.socketDirectory(), own.port())
+                : own;
     }
 
     private static void superuser(DiagnosticContext context, Server own, List<Diagnosis> found) {

@@ -1,11 +1,9 @@
 package io.tamada.node.generate;
 
-import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.format.PostmasterFile;
 import io.tamada.ha.model.internal.SharedParameter;
+import io.tamada.pg.format.PostmasterFile;
+import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.sql.DriverLogin;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -117,7 +115,8 @@ record RunningServer(
 
     /// Returns the directory of the postmaster executable, which must be running on this host.
     private static @Nullable Path programs(@Nullable String dataDirectory) {
-        PostmasterFile file = dataDirectory == null ? null : PostmasterFile.read(Path.of(dataDirectory));
+        PostmasterFile file =
+                dataDirectory == null ? null : PostmasterFile.read(Path.of(dataDirectory));
         Path program = file == null ? null : OsProcess.executable(file.pid());
         return program == null ? null : program.getParent();
     }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /// The postmaster that is running on a data directory, according to its PID file and the process
@@ -19,8 +18,8 @@ public record RunningPostmaster(long pid, int port) {
     public static Optional<RunningPostmaster> of(Path dataDir) {
         PostmasterFile file = PostmasterFile.read(dataDir);
         if (file == null) {
- return Optional.empty();
-}
+            return Optional.empty();
+        }
         long pid = file.pid();
         try {
             boolean ours =

@@ -137,8 +137,7 @@ public final class Promotion {
     /// abandoned.
     ///
     /// @return false if that restart has failed
-    private boolean joinOrLeaveOut(
-            List<Timeline> later, PromotionWait wait, Restart restart)
+    private boolean joinOrLeaveOut(List<Timeline> later, PromotionWait wait, Restart restart)
             throws SQLException, InterruptedException {
         try {
             while (target.pinForPromotion(later)) {

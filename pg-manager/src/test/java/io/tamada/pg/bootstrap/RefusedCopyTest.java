@@ -9,8 +9,8 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
@@ -103,7 +103,7 @@ class RefusedCopyTest {
         source.configure(Map.of());
         source.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
         replica.apply(new PostgresOrder.Follow(Upstream.none(), false));
-        PostgresInstance site = source.site();
+        ServerParts site = source.site();
         Sql.Target target =
                 site.logins
                         .target(

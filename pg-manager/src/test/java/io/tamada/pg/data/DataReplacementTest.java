@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.pg.PostgresSettings;
+import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.bootstrap.BackupLayout;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,13 +27,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is deleted or moved, and on whose authority. Each new [PostgresInstance] is a restarted
-/// agent.
+/// What is deleted or moved, and on whose authority. Each new [ServerParts] is a restarted agent.
 class DataReplacementTest {
 
     @TempDir private Path folder;
 
-    private PostgresInstance site() {
+    private ServerParts site() {
         Map<String, Object> section =
                 Map.of(
                         "data_dir", folder.resolve("volume/data").toString(),

@@ -9,9 +9,9 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.ServerFixture;
+import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.guard.Leases;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -77,7 +77,7 @@ class FullServerTest extends ServerFixture {
     /// Takes all connections that there are, from a new agent with the settings of now.
     private static List<Connection> allConnections(TestServer server) {
         server.restartAgent();
-        PostgresInstance site = server.site();
+        ServerParts site = server.site();
         List<Connection> clients = new ArrayList<>();
         // The session of the agent before may still be ending.
         TestServer.awaitTrue(
@@ -90,7 +90,7 @@ class FullServerTest extends ServerFixture {
     }
 
     /// Takes all connections that there are.
-    private static void fill(List<Connection> clients, PostgresInstance site) {
+    private static void fill(List<Connection> clients, ServerParts site) {
         try {
             while (true) {
                 clients.add(Sql.open(site.logins.local()));

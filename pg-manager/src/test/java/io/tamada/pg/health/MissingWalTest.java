@@ -12,8 +12,8 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.server.Changes;
 import java.io.IOException;
@@ -153,7 +153,7 @@ class MissingWalTest {
         String delayed =
                 "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay'";
         TestServer.awaitTrue("the delay", () -> standby.sql(delayed).equals("1"));
-        PostgresInstance site = standby.site();
+        ServerParts site = standby.site();
         MissingWalDetector detector =
                 new MissingWalDetector(
                         new Background(TestServer.TIME),

@@ -7,9 +7,9 @@ import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.ServerFixture;
+import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.sql.Sql;
@@ -35,9 +35,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerReadBackTest extends ServerFixture {
 
     private final ManualTime time = new ManualTime();
-    private final Map<PostgresInstance, ServerReadBack> readBacks = new HashMap<>();
+    private final Map<ServerParts, ServerReadBack> readBacks = new HashMap<>();
 
-    private ServerReadBack readBack(PostgresInstance instance) {
+    private ServerReadBack readBack(ServerParts instance) {
         return readBacks.computeIfAbsent(
                 instance,
                 of ->
@@ -51,7 +51,7 @@ class ServerReadBackTest extends ServerFixture {
     }
 
     /// Returns the messages once exactly these codes are reported.
-    private String await(TestServer server, PostgresInstance instance, String... codes) {
+    private String await(TestServer server, ServerParts instance, String... codes) {
         server.await(
                 List.of(codes).toString(),
                 seen -> {
@@ -78,7 +78,7 @@ class ServerReadBackTest extends ServerFixture {
         server.bootstrapSection.put("initdb", List.of("auth=trust"));
         server.restartAgent();
         server.bootstrap();
-        PostgresInstance named = server.site();
+        ServerParts named = server.site();
         String rules = Files.readString(named.files.hba());
 
         server.bootstrapSection.remove("initdb");
@@ -106,7 +106,7 @@ class ServerReadBackTest extends ServerFixture {
                 "parameters", parameters(Map.of("work_mem", "8MB", "temp_buffers", "16MB")));
         server.restartAgent();
         server.bootstrap();
-        PostgresInstance instance = server.site();
+        ServerParts instance = server.site();
 
         // Neither the same value in another unit, nor a pending restart, nor an unusable hostssl
         // line.
@@ -148,7 +148,7 @@ class ServerReadBackTest extends ServerFixture {
                 server("one", Map.of("parameters", parameters(Map.of("max_wal_senders", 3))));
         server.bootstrap();
         server.sql("SELECT pg_create_physical_replication_slot('two')");
-        PostgresInstance instance = server.site();
+        ServerParts instance = server.site();
         Sql.Target sender =
                 instance.logins
                         .target(
@@ -174,13 +174,13 @@ class ServerReadBackTest extends ServerFixture {
         server.bootstrap();
         server.sql("ALTER SYSTEM SET wal_keep_segments = 77");
         server.sql("SELECT pg_reload_conf()");
-        PostgresInstance instance = server.site();
+        ServerParts instance = server.site();
 
         assertThat(await(server, instance, "parameter_overridden")).contains("wal_keep_segments");
         instance.sql.close();
     }
 
-    private void awaitAsynchronous(TestServer server, PostgresInstance instance, String... scopes) {
+    private void awaitAsynchronous(TestServer server, ServerParts instance, String... scopes) {
         server.await(
                 "asynchronous commit for " + List.of(scopes),
                 seen -> {
@@ -204,7 +204,7 @@ class ServerReadBackTest extends ServerFixture {
         server.section.put("parameters", parameters(Map.of("archive_mode", "on", "fsync", false)));
         server.restartAgent();
         server.bootstrap();
-        PostgresInstance instance = server.site();
+        ServerParts instance = server.site();
         set(server, "archive_command = 'false'");
         server.sql("SELECT pg_create_physical_replication_slot('forgotten', true)");
         for (int i = 0; i < 66; i++) {
@@ -266,7 +266,7 @@ class ServerReadBackTest extends ServerFixture {
 
         // The successor is valid for ten days.
         time.setWall(Instant.now().plus(Duration.ofDays(9).plusHours(6)));
-        PostgresInstance instance = server.site();
+        ServerParts instance = server.site();
         assertThat(await(server, instance, "certificate_expiring"))
                 .contains("PostgreSQL presents expires at");
         instance.sql.close();
@@ -279,7 +279,7 @@ class ServerReadBackTest extends ServerFixture {
         TestServer standby = server("two");
         primary.bootstrap(standby);
         primary.sql("ALTER ROLE repl PASSWORD 'another'");
-        PostgresInstance instance = standby.site();
+        ServerParts instance = standby.site();
         assertThat(await(standby, instance, "replication_login_refused")).contains("28P01");
         instance.sql.close();
     }
@@ -290,7 +290,7 @@ class ServerReadBackTest extends ServerFixture {
         TestServer standby = server("two");
         primary.bootstrap(standby);
         primary.sql("ALTER ROLE repl PASSWORD 'another'");
-        PostgresInstance instance = standby.site();
+        ServerParts instance = standby.site();
         long end = time.nanos() + Duration.ofSeconds(90).toNanos();
         standby.await(
                 "90 s",
@@ -320,7 +320,7 @@ class ServerReadBackTest extends ServerFixture {
         TestServer server = server("one");
         server.bootstrap();
         server.sql("ALTER FUNCTION pg_size_bytes RENAME TO hidden");
-        PostgresInstance instance = server.site();
+        ServerParts instance = server.site();
         assertThat(await(server, instance, "check_failed")).contains("slot_retains_wal");
         assertThat(readBack(instance).observations(false).checked())
                 .contains("archiving_failed")

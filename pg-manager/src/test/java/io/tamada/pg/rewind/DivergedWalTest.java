@@ -13,12 +13,12 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.SystemTime;
+import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.guard.Leases;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.server.ServerAlarms;
@@ -96,7 +96,7 @@ class DivergedWalTest {
 
     private String save(ClusterStatus status) throws IOException {
         try (Background background = new Background(new SystemTime())) {
-            PostgresInstance site = one.site();
+            ServerParts site = one.site();
             DivergedWal wal =
                     new DivergedWal(
                             background,
@@ -305,7 +305,7 @@ class DivergedWalTest {
         assertThat(save(ClusterStatus.UNKNOWN)).startsWith("no transaction was committed");
         assertThat(saved()).isEmpty();
 
-        PostgresInstance site = one.site();
+        ServerParts site = one.site();
         Lsn checkpoint =
                 Objects.requireNonNull(site.control.read(TestServer.PATIENCE)).checkpoint();
         assertThat(

@@ -16,10 +16,10 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.Scripts;
 import io.tamada.pg.ServerFixture;
+import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.guard.Leases;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.Command;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -327,7 +327,7 @@ class ServerEventsTest extends ServerFixture {
     }
 
     private void byHand(TestServer server, String action) throws Exception {
-        PostgresInstance instance = server.site();
+        ServerParts instance = server.site();
         Command command =
                 Command.of(
                         instance.binaries.path("pg_ctl"),

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.pg.ServerFixture;
+import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.ServerLog;
@@ -38,7 +38,7 @@ class RemoteSessionTest extends ServerFixture {
 
     private static RemoteSession open(TestServer server, boolean libpq, boolean replication)
             throws SQLException {
-        PostgresInstance instance = server.site();
+        ServerParts instance = server.site();
         ServerAddress address = instance.logins.localAddress(false);
         Sql.Target target =
                 (replication
@@ -48,7 +48,7 @@ class RemoteSessionTest extends ServerFixture {
         return open(instance, target, libpq);
     }
 
-    private static RemoteSession open(PostgresInstance instance, Sql.Target target, boolean libpq)
+    private static RemoteSession open(ServerParts instance, Sql.Target target, boolean libpq)
             throws SQLException {
         return libpq ? instance.logins.openWithLibpq(target) : new DriverSession(Sql.open(target));
     }
@@ -58,7 +58,7 @@ class RemoteSessionTest extends ServerFixture {
     void aServerThatAdmitsNobodyHasNotRefusedTheLogin(boolean libpq) throws Exception {
         TestServer server = server("one");
         server.bootstrap();
-        PostgresInstance instance = server.site();
+        ServerParts instance = server.site();
         Sql.Target target = instance.logins.asRewind(instance.logins.localAddress(false));
         OsProcess postmaster = Objects.requireNonNull(OsProcess.of(server.postmasterPid()));
 
@@ -80,7 +80,7 @@ class RemoteSessionTest extends ServerFixture {
         TestServer server = server("one");
         server.bootstrap();
         server.sql("ALTER ROLE rewinder PASSWORD 'another'");
-        PostgresInstance instance = server.site();
+        ServerParts instance = server.site();
         Sql.Target target = instance.logins.asRewind(instance.logins.localAddress(false));
 
         assertThat(Sql.isLoginRefused(failure(instance, target, libpq))).isTrue();
@@ -99,7 +99,7 @@ class RemoteSessionTest extends ServerFixture {
                                 "pg_hba",
                                 List.of("host all rewinder all reject", "host all all all md5")));
         server.bootstrap();
-        PostgresInstance instance = server.site();
+        ServerParts instance = server.site();
         Sql.Target target = instance.logins.asRewind(instance.logins.localAddress(false));
 
         SQLException refusal =
@@ -108,8 +108,7 @@ class RemoteSessionTest extends ServerFixture {
         assertThat(LoginRehearsal.delayAfter(refusal, Duration.ZERO)).hasSeconds(30);
     }
 
-    private static SQLException failure(
-            PostgresInstance instance, Sql.Target target, boolean libpq) {
+    private static SQLException failure(ServerParts instance, Sql.Target target, boolean libpq) {
         return assertThrows(SQLException.class, () -> open(instance, target, libpq).close());
     }
 

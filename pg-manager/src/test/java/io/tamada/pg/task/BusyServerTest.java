@@ -14,10 +14,10 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.Scripts;
 import io.tamada.pg.ServerFixture;
+import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.pg.guard.Leases;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.RuntimeFiles;
 import io.tamada.pg.os.Signal;
@@ -306,7 +306,7 @@ class BusyServerTest extends ServerFixture {
         one.bootstrap();
         one.configure(
                 Map.of("primary_start_timeout", 0, "ttl", 10, "loop_wait", 1, "retry_timeout", 4));
-        PostgresInstance site = one.site();
+        ServerParts site = one.site();
         try (Connection maintenance = connect(one)) {
             Sql.execute(maintenance, "BEGIN; LOCK pg_class");
             for (int i = 0; i < 4; i++) {
@@ -352,7 +352,7 @@ class BusyServerTest extends ServerFixture {
         one.restartAgent();
 
         assertThat(one.primary().checkpointed()).isTrue();
-        PostgresInstance site = one.site();
+        ServerParts site = one.site();
         try (RemoteSession session =
                 site.logins.open(site.logins.asRewind(site.logins.localAddress(false)))) {
             assertThat(

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.pg.ServerFixture;
+import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.format.WalRecords;
-import io.tamada.pg.instance.PostgresInstance;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.sql.Sql;
@@ -93,7 +93,7 @@ class ReplayBlockersTest extends ServerFixture {
                                     ? "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'"
                                     : "SELECT " + Sql.one(blocker, "SELECT pg_backend_pid()"));
             ManualTime time = new ManualTime();
-            PostgresInstance site = standby.site();
+            ServerParts site = standby.site();
             ReplayBlockers blockers =
                     new ReplayBlockers(
                             time,

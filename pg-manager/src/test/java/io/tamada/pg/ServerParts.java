@@ -1,0 +1,60 @@
+package io.tamada.pg;
+
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.data.DataCreation;
+import io.tamada.pg.data.DataStore;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.DataWriters;
+import io.tamada.pg.server.OrphanedProcesses;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.SourceCheck;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.Sql;
+
+/// Components for a test's server apart from those of its manager, with a session of their own.
+public final class ServerParts {
+
+    public final ServerSettings settings;
+    public final CommandRunner runner = new CommandRunner();
+    public final Actions actions = new Actions(() -> false);
+    public final DataDirectory data;
+    public final Binaries binaries;
+    public final ControlFile control;
+    public final Postmaster postmaster;
+    public final ConfigFiles files;
+    public final Programs programs;
+    public final Logins logins;
+    public final SourceCheck sources;
+    public final KeptSession sql;
+    public final DataStore store;
+
+    ServerParts(ServerSettings settings) {
+        this.settings = settings;
+        data = new DataDirectory(settings.dataDir);
+        binaries = new Binaries(() -> settings);
+        control = new ControlFile(data, binaries, runner);
+        postmaster = new Postmaster(data, binaries);
+        files = new ConfigFiles(() -> settings, data);
+        programs = new Programs(data, binaries, runner);
+        logins = new Logins(() -> settings, data, postmaster, binaries, runner);
+        sources = new SourceCheck(() -> settings, logins);
+        sql = new KeptSession(kind -> Sql.open(logins.local().replicating(kind)));
+        DataWriters writers = new DataWriters(settings.dataDir, runner);
+        store =
+                new DataStore(
+                        () -> settings,
+                        programs,
+                        control,
+                        writers,
+                        new OrphanedProcesses(data, binaries, writers, actions),
+                        actions,
+                        new DataCreation());
+    }
+}
