@@ -11,6 +11,8 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
@@ -24,6 +26,10 @@ import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.internal.LeaseKeeper;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.action.Effect;
+import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.os.Signal;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -34,11 +40,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -169,6 +177,49 @@ class ArchitectureTest {
                     "guard.internal",
                     "guard",
                     "upgrade");
+
+    private static final Set<String> SUBJECTS =
+            Set.of("data", "archive", "replication", "config", "config.trial", "login");
+
+    private static final Set<String> ENTRY_CLASSES =
+            Set.of(
+                    "DataStore",
+                    "Archive",
+                    "Replication",
+                    "Configuration",
+                    "Trials",
+                    "Logins",
+                    // What they return for one operation.
+                    "DataReplacement",
+                    "PromotionWait",
+                    "ConfigEdit",
+                    "ToolLogin",
+                    // The progress of a clone, and what a rewind needs to know about WAL files.
+                    "DataCreation",
+                    "StagedSegment",
+                    "RewoundWal");
+
+    /// Fencing and the stop that the policy orders; the timeouts of programs that the agent has
+    /// started.
+    private static final Set<String> KILL_DIRECTLY =
+            Set.of("Postmaster", "Callbacks", "LoginTrial", "UpgradeCheck");
+
+    private static final Set<String> DELETE_DIRECTLY =
+            Set.of(
+                    // The effects of DataStore.
+                    "DataRemoval",
+                    // Our own files, links and temporary servers.
+                    "Postmaster",
+                    "HistoryFiles",
+                    "KeptData",
+                    "OwnFiles",
+                    "Swap",
+                    "Trees",
+                    "TrialStart",
+                    "LogicalSlotCopy",
+                    // Lock files without a server, and a promotion's signal file.
+                    "LockFiles",
+                    "Promotion");
 
     /// Of what users touch, only the agent reaches the machinery, and the machinery does not know
     /// the agent.
@@ -363,6 +414,101 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage("io.tamada.dcs.tls")
                 .check(code("dcs-support"));
+    }
+
+    /// Values, and the pure plans that the simulator runs, may be used as well.
+    @Test
+    void aSubjectOfThePostgresManagerIsUsedThroughItsEntryClass() {
+        assertThat(
+                        code("pg-manager").stream()
+                                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                                .filter(use ->
+                                        !use.getOriginClass()
+                                                .getPackageName()
+                                                .equals(use.getTargetClass().getPackageName()))
+                                .map(Dependency::getTargetClass)
+                                .filter(used ->
+                                        SUBJECTS.contains(
+                                                used.getPackageName().replace("io.tamada.pg.", "")))
+                                .filter(used ->
+                                        used.isTopLevelClass()
+                                                && !used.isRecord()
+                                                && !used.isEnum()
+                                                && !used.isInterface())
+                                .map(JavaClass::getSimpleName)
+                                .distinct())
+                .isSubsetOf(ENTRY_CLASSES);
+    }
+
+    /// The executor checks the pause, and writes the journal.
+    @Test
+    void onlyTheExecutorDropsSlotsAndEndsSessions() {
+        Pattern call =
+                Pattern.compile(
+                        "pg_(drop_replication_slot|terminate_backend|cancel_backend)\\([^)]|DROP_REPLICATION_SLOT");
+        assertThat(
+                        SourceTree.files(
+                                        SourceTree.TOP.resolve("pg-manager/src/main/java"),
+                                        name -> name.endsWith(".java"))
+                                .stream()
+                                .filter(file ->
+                                        call.matcher(
+                                                        SourceTree.withoutComments(
+                                                                SourceTree.text(file)))
+                                                .find())
+                                .map(file -> file.getFileName().toString()))
+                .containsExactly("Effects.java");
+        // An effect may consist of others.
+        Set<String> running = users(access -> access.getTargetOwner().isEquivalentTo(Effect.class));
+        running.removeAll(performers());
+        assertThat(running).containsExactly("Actions");
+    }
+
+    @Test
+    void onlyTheExecutorAndFencingKillProcesses() {
+        Set<String> killing =
+                users(access ->
+                        (access.getTargetOwner().isEquivalentTo(Signal.class)
+                                        && access.getName().matches("INT|QUIT|KILL|TERM|STOP"))
+                                || (access.getName()
+                                                .matches("kill|killTree|destroy|destroyForcibly")
+                                        && !access.getTargetOwner()
+                                                .equals(access.getOriginOwner())));
+        killing.removeAll(performers());
+
+        assertThat(killing).isSubsetOf(KILL_DIRECTLY);
+    }
+
+    @Test
+    void onlyTheExecutorDeletesData() {
+        Set<String> deleting =
+                users(access ->
+                        access.getTargetOwner()
+                                        .getSimpleName()
+                                        .matches("Files|FileTrees|SecureDirectoryStream|File")
+                                && access.getName().startsWith("delete"));
+        deleting.removeAll(performers());
+        Stream.of(SideFile.values()).map(SideFile::owner).forEach(deleting::remove);
+
+        assertThat(deleting).isSubsetOf(DELETE_DIRECTLY);
+    }
+
+    /// Returns the classes that hand effects to the executor.
+    private static Set<String> performers() {
+        return users(access ->
+                access.getTargetOwner().isEquivalentTo(Actions.class)
+                        && access.getName().equals("perform"));
+    }
+
+    /// Returns the classes of `pg-manager` with such an access, without the host's primitives and
+    /// the lease guard.
+    private static Set<String> users(Predicate<JavaAccess<?>> matching) {
+        return code("pg-manager").stream()
+                .filter(type -> !type.getPackageName().matches("io.tamada.pg.(os|guard.*)"))
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(matching)
+                .map(access -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", ""))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     @Test

@@ -125,12 +125,14 @@ class SideFilesTest {
         };
     }
 
+    static String name(SideFile file) {
+        return switch (file.place()) {
+            case INSIDE, TEMPORARY -> file.pattern();
+            case BESIDE, SET_ASIDE -> "DIR" + file.pattern();
+        };
+    }
+
     private static String row(SideFile file) {
-        String prefix =
-                switch (file.place()) {
-                    case INSIDE, TEMPORARY -> "";
-                    case BESIDE, SET_ASIDE -> "DIR";
-                };
         SideFile.Fates fates = file.fates();
         String cells =
                 fates == null
@@ -142,6 +144,6 @@ class SideFilesTest {
                                         fates.upgrade())
                                 .map(fate -> " " + fate.name().toLowerCase(Locale.ROOT) + " |")
                                 .collect(Collectors.joining());
-        return "| `%s%s` | %s |%s\n".formatted(prefix, file.pattern(), file.content(), cells);
+        return "| `%s` | %s |%s\n".formatted(name(file), file.content(), cells);
     }
 }

@@ -2,8 +2,8 @@ package io.tamada.pg.action;
 
 import java.util.Locale;
 
-/// Everything that the agent drops, kills or deletes. Fencing alone is not here, because it must
-/// not wait for anything. The architecture page shows this list.
+/// Everything that the agent drops, kills, deletes or sets back. Fencing alone is not here, because
+/// it must not wait for anything. The architecture page shows this list.
 public enum Action {
     // Processes that have lost their parent.
     KILL_ORPHANED_PROGRAMS(

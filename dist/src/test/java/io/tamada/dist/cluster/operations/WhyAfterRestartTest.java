@@ -7,6 +7,8 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// `tamadactl why` across restarts of agents whose configuration names no journal.
 @Tag("integration")
 class WhyAfterRestartTest {
+
+    private static final String DROPPED = "drop a replication slot: spare";
 
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
@@ -33,6 +37,7 @@ class WhyAfterRestartTest {
         String stopped = "the agent on " + first + " was stopped";
         String answer = awaitWhy(cluster, second, stopped).lines().findFirst().orElseThrow();
 
+        dropSlot(cluster, second);
         cluster.ctl("pause", "--wait");
         for (Member member : cluster.members()) {
             member.stop();
@@ -40,6 +45,24 @@ class WhyAfterRestartTest {
             cluster.awaitHealthy();
         }
         assertThat(awaitWhy(cluster, second, stopped)).startsWith(answer);
+        assertThat(cluster.control("", "why", "--all").out()).contains(DROPPED);
+    }
+
+    /// The manager drops a slot outside the policy.
+    private static void dropSlot(Cluster cluster, Member primary) throws Exception {
+        cluster.configure(Map.of("slots", Map.of("spare", Map.of("type", "physical"))));
+        Eventually.await(
+                "the slot",
+                Cluster.TIMEOUT,
+                () ->
+                        !primary.query(
+                                        "SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'spare'")
+                                .equals("0"));
+        cluster.configure(Collections.singletonMap("slots", null));
+        Eventually.await(
+                "why explains the drop",
+                Cluster.TIMEOUT,
+                () -> why(cluster).contains("[drop-slot]") && why(cluster).contains(DROPPED));
     }
 
     private static String awaitWhy(Cluster cluster, Member leader, String reason) throws Exception {
