@@ -70,6 +70,7 @@ public final class ArchivePlan {
     private boolean watched;
     private boolean replaysOwnWal = true;
     private boolean hasBacklog;
+    private boolean upstreamWasDown;
     private @Nullable Promotion promotion;
 
     // A standby that does not stream.
@@ -80,7 +81,7 @@ public final class ArchivePlan {
             case LocalPostgres.Standby s when s.isStreaming() -> {
                 watched = false;
                 replaysOwnWal = false;
-                limit.reset();
+                resetLimit();
                 return false;
             }
             case LocalPostgres.Standby s -> {
@@ -104,7 +105,26 @@ public final class ArchivePlan {
     /// The standby has a new upstream.
     public synchronized void follows() {
         watched = true;
+        resetLimit();
+    }
+
+    private void resetLimit() {
+        upstreamWasDown = false;
         limit.reset();
+    }
+
+    /// Whether the upstream is to be tried while a request runs.
+    public synchronized boolean triesUpstream(boolean paused) {
+        return paused || limit.hasGrown();
+    }
+
+    /// The limit grows for as long as the upstream is down, so it starts again when that returns.
+    /// One that stays up changes nothing, because it may lack the WAL that a slow archive has.
+    public synchronized void upstreamTried(boolean accepted) {
+        if (accepted && upstreamWasDown) {
+            resetLimit();
+        }
+        upstreamWasDown = !accepted;
     }
 
     /// Whether a request can keep the standby from anything.

@@ -142,7 +142,7 @@ final class ArchiveRequests {
         return new ArchivePlan.Standby(
                 paused,
                 upstream != null,
-                paused && isAlive(upstream),
+                plan.triesUpstream(paused) && isAlive(upstream),
                 data.hasBackupLabel(),
                 Files.exists(data.file("promote")));
     }
@@ -163,8 +163,10 @@ final class ArchiveRequests {
                     try {
                         logins.open(logins.replication(upstream)).close();
                         upstreamAliveUntil = Deadline.after(time, RequestLimit.TURN);
+                        plan.upstreamTried(true);
                     } catch (SQLException _) {
                         upstreamAliveUntil = null;
+                        plan.upstreamTried(false);
                     }
                 });
         Deadline until = upstreamAliveUntil;

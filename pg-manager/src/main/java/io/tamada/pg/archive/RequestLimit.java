@@ -63,7 +63,12 @@ final class RequestLimit {
     private long sinceNanos;
     private long seenNanos;
 
-    /// The standby was started, has a new upstream, or streams.
+    /// Whether the limit has doubled since the last [#reset].
+    boolean hasGrown() {
+        return factor > 1;
+    }
+
+    /// The standby was started, has a new upstream or its old one back, or streams.
     void reset() {
         factor = 1;
         waitedForCopiesNanos = 0;

@@ -22,6 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +92,27 @@ class ArchivePlanTest {
                         is.contains("told-to-promote"));
 
         assertThat(waited(now -> plan.next(request, standby, now))).isEqualTo(millis);
+    }
+
+    @ParameterizedTest(name = "{0}: {1} ms")
+    @CsvSource({"down up, 2000", "up down up, 2000", "down down, 64000", "up up, 64000"})
+    void aGrownLimitStartsAgainOnlyWhenTheUpstreamReturns(String answers, long millis) {
+        var standby = new Standby(false, true, false, false, false);
+        LongUnaryOperator waitedFor =
+                process -> {
+                    var request = new Request(process, SEGMENT, false, false);
+                    long begun = process * FOREVER * MILLI;
+                    return waited(now -> plan.next(request, standby, begun + now));
+                };
+        plan.follows();
+        assertThat(plan.triesUpstream(false)).isFalse();
+        assertThat(LongStream.range(0, 5).map(waitedFor))
+                .containsExactly(2000L, 4000L, 8000L, 16_000L, 32_000L);
+        assertThat(plan.triesUpstream(false)).isTrue();
+
+        Stream.of(answers.split(" ")).forEach(answer -> plan.upstreamTried(answer.equals("up")));
+
+        assertThat(waitedFor.applyAsLong(5)).isEqualTo(millis);
     }
 
     private static long waited(LongFunction<Step> step) {
