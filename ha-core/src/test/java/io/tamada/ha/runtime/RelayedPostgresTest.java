@@ -20,6 +20,7 @@ class RelayedPostgresTest {
 
     private static Stream<String> signatures(Method[] methods) {
         return Stream.of(methods)
+                .filter(method -> !method.isSynthetic())
                 .map(method -> method.getName() + List.of(method.getParameterTypes()));
     }
 }
