@@ -103,12 +103,15 @@ class ClosedStandbyTest extends ServerFixture {
         Sql.abort(batch);
     }
 
-    private void awaitSamePosition() {
-        standby.await(
-                "the primary's position",
-                seen ->
-                        seen instanceof LocalPostgres.Standby s
-                                && s.received().equals(primary.primary().position()));
+    /// Returns the position that both have had. The primary may have written more by itself since.
+    private Lsn awaitSamePosition() {
+        LocalPostgres same =
+                standby.await(
+                        "the primary's position",
+                        seen ->
+                                seen instanceof LocalPostgres.Standby s
+                                        && s.received().equals(primary.primary().position()));
+        return ((LocalPostgres.Standby) same).received();
     }
 
     @Test
@@ -138,8 +141,7 @@ class ClosedStandbyTest extends ServerFixture {
     @Test
     void itIsRecognizedWhileItWaitsForASlowArchive() throws IOException {
         primary.sql("INSERT INTO public.t VALUES (0)");
-        awaitSamePosition();
-        Lsn committed = primary.primary().position();
+        Lsn committed = awaitSamePosition();
         assertThat(primary.manager.fence(primary.soon())).isTrue();
         Files.createFile(slow);
         TestServer.awaitTrue("requests", () -> lines(requests).size() >= 2);
@@ -166,8 +168,7 @@ class ClosedStandbyTest extends ServerFixture {
                         new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
         primary.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
         primary.sql("INSERT INTO public.t VALUES (0)");
-        awaitSamePosition();
-        Lsn committed = primary.primary().position();
+        Lsn committed = awaitSamePosition();
         assertThat(primary.manager.fence(primary.soon())).isTrue();
 
         standby.restartAgent();
@@ -196,6 +197,8 @@ class ClosedStandbyTest extends ServerFixture {
                         "#!/bin/bash\nexec -a '%s' '%s' \"$@\"\n".formatted(installed, hidden));
         assertThat(script.toFile().setExecutable(true)).isTrue();
         standby.succeed(FAST);
+        // The title of a WAL receiver shows the stream only once new WAL has arrived.
+        primary.sql("INSERT INTO public.t VALUES (0)");
         standby.section.put("bin_name", Map.of("postgres", script.toString()));
         standby.section.put("parameters", parameters(PREPARES));
         standby.restartAgent();
