@@ -44,7 +44,7 @@ public final class ControlFile {
     private final DataDirectory data;
     private final Binaries binaries;
     private final CommandRunner runner;
-    private volatile @Nullable Read last;
+    private volatile @Nullable Explained explained;
     private volatile @Nullable ControlBytes beforeShutdown;
     private volatile boolean announced;
     private volatile @Nullable Decoded decoded;
@@ -52,6 +52,9 @@ public final class ControlFile {
     private @Nullable Run running;
 
     private record Run(ByteBuffer bytes, FutureTask<@Nullable Read> result) {}
+
+    /// The program of another version prints wrong values, so they hold only until it is replaced.
+    private record Explained(String program, Read read) {}
 
     private record Decoded(ByteBuffer bytes, ControlData control) {}
 
@@ -84,7 +87,7 @@ public final class ControlFile {
             return known.control();
         }
         ControlBytes before = beforeShutdown;
-        Read earlier = last;
+        Read earlier = last();
         ControlData plain = bytes == null || before == null ? null : before.atShutdown(bytes);
         if (bytes != null && plain != null && earlier != null) {
             ControlData control = withShutdown(plain, earlier.segmentSize(), atMost);
@@ -121,8 +124,17 @@ public final class ControlFile {
         try {
             return readAll(atMost);
         } catch (IOException _) {
-            return last;
+            return last();
         }
+    }
+
+    private @Nullable Read last() {
+        Explained known = explained;
+        return known != null && known.program().equals(program()) ? known.read() : null;
+    }
+
+    private String program() {
+        return binaries.path("pg_controldata");
     }
 
     /// Does now what reading the result of a primary's shutdown would otherwise need.
@@ -150,7 +162,7 @@ public final class ControlFile {
         long end = System.nanoTime() + atMost.toNanos();
         while (true) {
             ByteBuffer bytes = bytes(data);
-            Read known = last;
+            Read known = last();
             if (bytes == null) {
                 return null;
             }
@@ -184,7 +196,8 @@ public final class ControlFile {
 
     /// Only the bytes can prove damage: the tool fails in the same way for many other reasons.
     private @Nullable Read explain(ByteBuffer bytes) throws IOException, InterruptedException {
-        CommandResult result = describe(runner, binaries.path("pg_controldata"), data.root());
+        String program = program();
+        CommandResult result = describe(runner, program, data.root());
         Map<String, String> values = parse(result.out());
         ControlData plain = result.succeeded() ? control(values) : null;
         if (plain == null && !ControlBytes.hasChecksum(bytes)) {
@@ -197,7 +210,7 @@ public final class ControlFile {
                             : result.problem("pg_controldata"));
         }
         Read read = new Read(bytes, values, withShutdown(plain, segmentSize(values), TOOL_TIMEOUT));
-        last = read;
+        explained = new Explained(program, read);
         return read;
     }
 

@@ -2,13 +2,17 @@ package io.tamada.pg.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.ServerHealth.Cause;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.Scripts;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
+import io.tamada.pg.guard.Leases;
 import io.tamada.pg.health.FailedConnection.Ending;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,6 +71,26 @@ class UnknownStateTest extends ServerFixture {
                 seen ->
                         seen instanceof LocalPostgres.Stopped
                                 && one.manager.facts().hostFault() == null);
+    }
+
+    /// Another version's `pg_controldata` prints wrong values, and succeeds.
+    @Test
+    void aControlFileIsReadAgainOnceTheProgramsAreCorrected() {
+        TestServer one = server("one");
+        one.bootstrap();
+        one.succeed(FAST);
+        one.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        one.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        one.succeed(FAST);
+        ControlData right = one.stopped().control();
+        PostgresSettings corrected = one.settings();
+        one.section.putAll(UnpackedServer.settings("10"));
+        one.restartAgent();
+        assertThat(one.stopped().control()).isNotEqualTo(right);
+
+        one.manager.settings(corrected);
+
+        assertThat(one.stopped().control()).isEqualTo(right);
     }
 
     /// A directory that takes no new file stands for the full disk.
