@@ -47,7 +47,8 @@ final class Channels implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(
                     1, PlatformThreads.factory("etcd"), NioIoHandler.newFactory());
 
-    private static final int MESSAGE_BYTES_MAX = 32 << 20;
+    /// A response takes several times its size of the heap.
+    private static final int MESSAGE_BYTES_MAX = 4_000_000;
 
     /// A few messages per minute need no pool, and gRPC's pool retains 4 MB.
     private static final ByteBufAllocator BUFFERS = new UnpooledByteBufAllocator(false);

@@ -59,11 +59,17 @@ final class Etcd3Store implements KeyValueStore {
     /// How often one call renews a lease while the Raft term keeps changing.
     private static final int RENEWALS_MAX = 3;
 
+    /// Far more keys than members write, and few enough for the heap.
+    private static final int KEYS_MAX = 5_000;
+
     private final Etcd3Wire wire;
     private final Keys keys;
     private final KeyCache cache = new KeyCache();
     private final Etcd3Watch watch;
     private final AccessDenial denial = new AccessDenial();
+
+    /// Whether other clients keep so much below the cluster's prefix that it cannot be read whole.
+    private volatile boolean crowded;
 
     Etcd3Store(Etcd3Wire wire, KeyPaths paths) {
         this.wire = wire;
@@ -85,12 +91,9 @@ final class Etcd3Store implements KeyValueStore {
 
     @Override
     public Range range(Deadline by) throws InterruptedException {
-        RangeRequest request =
-                RangeRequest.newBuilder().setKey(keys.first()).setRangeEnd(keys.end()).build();
         long known = cache.known();
         long askedAt = wire.time().nanos();
-        Reply<RangeResponse> reply =
-                wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by);
+        Reply<RangeResponse> reply = crowded ? ownKeys(by) : allKeys(by);
         wire.version().record(reply instanceof Reply.Answered, wire.time());
         denial.record(
                 reply instanceof Reply.Denied<RangeResponse>(var status, String problem)
@@ -107,6 +110,50 @@ final class Etcd3Store implements KeyValueStore {
             }
             case Reply.Denied<RangeResponse>(_, String problem) -> new Range.Unknown(problem);
             case Reply.NoResponse<RangeResponse>(String problem) -> new Range.Unknown(problem);
+        };
+    }
+
+    /// One range is preferred, because older releases of etcd refuse even a transaction that only
+    /// reads while their database is full.
+    private Reply<RangeResponse> allKeys(Deadline by) throws InterruptedException {
+        RangeRequest request =
+                RangeRequest.newBuilder()
+                        .setKey(keys.first())
+                        .setRangeEnd(keys.end())
+                        .setLimit(KEYS_MAX)
+                        .build();
+        Reply<RangeResponse> reply =
+                wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by);
+        boolean tooMuch =
+                switch (reply) {
+                    case Reply.Answered<RangeResponse>(RangeResponse answer) -> answer.getMore();
+                    case Reply.Denied<RangeResponse>(Status status, _) ->
+                            status.getCode() == Status.Code.RESOURCE_EXHAUSTED;
+                    case Reply.NoResponse<RangeResponse> _ -> false;
+                };
+        if (!tooMuch) {
+            return reply;
+        }
+        crowded = true;
+        return ownKeys(by);
+    }
+
+    private Reply<RangeResponse> ownKeys(Deadline by) throws InterruptedException {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        keys.own().forEach(range -> txn.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
+        return switch (wire.call(KVGrpc.getTxnMethod(), txn.build(), Repeat.HARMLESS, by)) {
+            case Reply.Answered<TxnResponse>(TxnResponse answer) -> {
+                RangeResponse.Builder all =
+                        RangeResponse.newBuilder().setHeader(answer.getHeader());
+                answer.getResponsesList()
+                        .forEach(part -> all.addAllKvs(part.getResponseRange().getKvsList()));
+                yield new Reply.Answered<>(all.build());
+            }
+            case Reply.Denied<TxnResponse>(Status status, String problem) -> {
+                crowded = false;
+                yield new Reply.Denied<>(status, problem);
+            }
+            case Reply.NoResponse<TxnResponse>(String problem) -> new Reply.NoResponse<>(problem);
         };
     }
 

@@ -2,12 +2,15 @@ package io.tamada.dcs.etcd;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Entry;
+import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.model.Revision;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Maps a cluster's keys to and from etcd keys and values.
@@ -30,6 +33,21 @@ record Keys(KeyPaths paths) {
         return Bytes.afterAll(paths.prefix());
     }
 
+    /// Requests for the keys that members write, without others below the prefix.
+    List<RangeRequest> own() {
+        String members = paths.absolute(KeyPaths.MEMBERS);
+        Stream<String> single = Stream.of(DcsKey.Single.values()).map(KeyPaths::key);
+        return Stream.concat(
+                        Stream.concat(single, Stream.of(KeyPaths.LEGACY_OPTIME))
+                                .map(key -> RangeRequest.newBuilder().setKey(absolute(key))),
+                        Stream.of(
+                                RangeRequest.newBuilder()
+                                        .setKey(Bytes.of(members))
+                                        .setRangeEnd(Bytes.afterAll(members))))
+                .map(RangeRequest.Builder::build)
+                .toList();
+    }
+
     /// Returns the relative key, or null if the key does not belong to the cluster.
     @Nullable String relative(KeyValue found) {
         return paths.relative(found.getKey().toStringUtf8());
@@ -39,10 +57,10 @@ record Keys(KeyPaths paths) {
         return found.stream().map(this::entry).filter(Objects::nonNull).toList();
     }
 
-    /// Converts a key to an entry. Returns null if the key does not belong to the cluster.
+    /// Converts a key to an entry. Returns null for a key that no member writes.
     @Nullable Entry entry(KeyValue found) {
         String key = relative(found);
-        return key == null
+        return key == null || (KeyPaths.parse(key) == null && !key.equals(KeyPaths.LEGACY_OPTIME))
                 ? null
                 : new Entry(
                         key,

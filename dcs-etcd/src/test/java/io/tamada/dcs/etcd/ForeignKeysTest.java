@@ -1,0 +1,57 @@
+package io.tamada.dcs.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.KeyPaths;
+import io.tamada.dcs.KeyValueStore.Entry;
+import io.tamada.dcs.KeyValueStore.Range;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.time.Deadline;
+import io.tamada.testkit.internal.EtcdServer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Another client keeps data below the cluster's prefix.
+@Tag("integration")
+class ForeignKeysTest {
+
+    private static Deadline soon() {
+        return Deadline.after(Stores.TIME, Duration.ofSeconds(60));
+    }
+
+    private static void put(Etcd3Store store, String key, String value)
+            throws InterruptedException {
+        assertThat(store.put(key, value, Precondition.absent(), null, soon()).isApplied()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "35, 1000000", "5001, 1"})
+    void theKeysOfTheClusterAreReadWithoutIt(int count, int bytes, @TempDir Path folder)
+            throws Exception {
+        List<String> own = List.of("config", "leader", "members/a", "optime/leader", "upgrade");
+        KeyPaths paths = KeyPaths.of("/service", "demo", null);
+        try (EtcdServer etcd = EtcdServer.single(folder, "--unsafe-no-fsync").start().serving();
+                Etcd3Store store = Stores.keys(paths, Stores.section(List.of(etcd.port())))) {
+            for (int i = 0; i < count; i++) {
+                put(store, "backups/" + i, "x".repeat(bytes));
+            }
+            for (int i = 0; i < own.size(); i++) {
+                put(store, own.get(i), "a");
+
+                List<String> written = own.subList(0, i + 1);
+                assertThat(store.range(soon()))
+                        .isInstanceOfSatisfying(
+                                Range.Seen.class,
+                                seen ->
+                                        assertThat(seen.entries())
+                                                .extracting(Entry::key)
+                                                .containsExactlyInAnyOrderElementsOf(written));
+            }
+        }
+    }
+}
