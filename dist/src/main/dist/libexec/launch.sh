@@ -24,14 +24,16 @@ fits() {
 }
 
 # speak_utf8: in the C locale, which cron uses, Java replaces non-ASCII characters in paths, arguments and variables with question marks, and
-# initdb creates databases without an encoding. Python switches to UTF-8 for Patroni (PEP 538 and 540). An explicit LC_ALL=C is replaced for the
-# JVM only: `given_locale` tells the agent what to pass on to its children.
+# initdb creates databases without an encoding. Python switches to UTF-8 for Patroni (PEP 538 and 540). A program is also in the C
+# locale if any variable names one that is not installed. LC_ALL is replaced for the JVM only: `given_locale` tells the agent what to pass on
+# to its children.
 speak_utf8() {
-    given_locale=
-    case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in "" | C | POSIX) ;; *) return 0 ;; esac
+    unset given_locale
+    not_installed=$(locale charmap 2>&1 >/dev/null) || true
+    case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in "" | C | POSIX) ;; *) [ -n "$not_installed" ] || return 0 ;; esac
     [ "$(LC_ALL=C.UTF-8 locale charmap 2>/dev/null)" = UTF-8 ] || return 0
-    if [ -n "${LC_ALL:-}" ]; then
-        given_locale=$LC_ALL
+    if [ -n "${LC_ALL:-}$not_installed" ]; then
+        given_locale=${LC_ALL:-}
         export LC_ALL=C.UTF-8
     else
         export LC_CTYPE=C.UTF-8
@@ -76,7 +78,7 @@ launch() {
         --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dsun.net.inetaddr.ttl=1 \
         -Xlog:disable -Xlog:all=warning,trimnative=off:stderr ${cache:+"-XX:AOTCache=$cache"} ${output:+"-XX:AOTCacheOutput=$output"} \
         ${tamada_cache_step:+"-XX:AOTMode=$tamada_cache_step" "-XX:AOTConfiguration=$tamada_cache_output.recorded"} \
-        "-Dtamada.home=$tamada_home" "-Dtamada.name=${0##*/}" ${given_locale:+"-Dtamada.lc_all=$given_locale"} ${compat:+-Dtamada.compat=true} ${own_limit:+-Dtamada.own_arena_limit=true} \
+        "-Dtamada.home=$tamada_home" "-Dtamada.name=${0##*/}" ${given_locale+"-Dtamada.lc_all=$given_locale"} ${compat:+-Dtamada.compat=true} ${own_limit:+-Dtamada.own_arena_limit=true} \
         $own_options ${TAMADA_JAVA_OPTS:-} -cp "$class_path" "$main" "$@"
 }
 

@@ -74,7 +74,7 @@ public final class AgentMain {
         // one that rejects this JVM.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
         var _ = AdjacentBackends.install();
-        // The launcher replaces LC_ALL=C for the JVM alone; initdb and callbacks get the original.
+        // The launcher replaces LC_ALL for the JVM alone; initdb and callbacks get the original.
         String locale = System.getProperty("tamada.lc_all");
         if (locale != null && !ProcessState.setVariable("LC_ALL", locale)) {
             System.err.println("tamada: warning: child processes do not inherit LC_ALL=" + locale);

@@ -117,6 +117,16 @@ class LauncherTest {
     }
 
     @Test
+    void itSpeaksUtf8WhereALocaleIsNotInstalled() throws Exception {
+        assertThat(arguments("LC_ALL=", "LANG=xx_XX.UTF-8")).contains("-Dtamada.lc_all=\n");
+        assertThat(arguments("LC_ALL=C.UTF-8")).doesNotContain("lc_all");
+
+        Files.writeString(folder.resolve("runtime/bin/java"), "#!/bin/sh\nlocale charmap\n");
+        assertThat(arguments("LC_ALL=", "LC_CTYPE=", "LANG=xx_XX.UTF-8")).isEqualTo("UTF-8\n");
+        assertThat(arguments("LC_ALL=", "LANG=C.UTF-8", "LC_TIME=xx_XX")).isEqualTo("UTF-8\n");
+    }
+
+    @Test
     void theCacheOfThisReleaseIsUsed() throws Exception {
         Path cache = library("tamada-2.0.aot", LATER);
         assertThat(arguments()).contains("-XX:AOTCache=" + cache);
