@@ -172,7 +172,8 @@ final class CrossChecks {
     }
 
     /// libpq's programs and a standby get their login from a password file, which has one line for
-    /// each login and no way to write a line break.
+    /// each login and no way to write a line break. The agent's own connections do not, so a
+    /// running cluster may depend on such a password, and its members must start.
     private void logins() {
         for (String user : PostgresSettingsList.USERS) {
             for (String key : List.of("username", "password")) {
@@ -180,10 +181,10 @@ final class CrossChecks {
                 String value = text(path);
                 if (value != null
                         && value.chars().anyMatch(c -> c == '\n' || c == '\r' || c == 0)) {
-                    findings.refuse(
+                    findings.invalid(
                             place(path),
                             String.join(".", path),
-                            "contains a line break or a null character, which libpq's password file cannot hold; remove it (echo and a YAML block add a line break at the end)");
+                            "contains a line break or a null character, so standbys and pg_rewind cannot log in with it; remove it here and in PostgreSQL (echo and a YAML block add a line break at the end)");
                 }
             }
         }

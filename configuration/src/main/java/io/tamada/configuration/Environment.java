@@ -106,7 +106,7 @@ public final class Environment {
                         return;
                     }
                     if (Input.isGarbled(text)) {
-                        findings.refuse(Place.variable(variable), "", Input.GARBLED);
+                        garbled(variable, setting, findings);
                         return;
                     }
                     Object value = usable(variable, setting, text, findings);
@@ -121,6 +121,16 @@ public final class Environment {
         warnAboutConflicts(findings);
         dropCredentialsAlone(root, under);
         return new PlacedDocument(Place.of("the environment"), ConfigDocument.of(root), spots);
+    }
+
+    /// Another scope, path or login than the intended one could do harm, but not another format of
+    /// the log.
+    private static void garbled(String variable, Setting setting, Findings findings) {
+        if (setting.name().startsWith("log.")) {
+            findings.invalid(Place.variable(variable), "", Input.GARBLED + IGNORED);
+        } else {
+            findings.refuse(Place.variable(variable), "", Input.GARBLED);
+        }
     }
 
     /// Kubernetes sets variables for every Service in every container. For example, a Service named

@@ -136,7 +136,7 @@ class ValidatorTest {
 
     @ParameterizedTest
     @CsvSource({"REPLICATION_PASSWORD, 10", "SUPERUSER_PASSWORD, 13", "REWIND_USERNAME, 10"})
-    void aLoginWithALineBreakIsRefusedByName(String name, int end) {
+    void aLoginWithALineBreakIsNamedAndDoesNotPreventAStart(String name, int end) {
         String variable = "PATRONI_" + name;
         Map<String, String> environment = Map.of(variable, "sesame" + (char) end);
 
@@ -145,7 +145,7 @@ class ValidatorTest {
                                 .findings())
                 .singleElement()
                 .satisfies(finding -> {
-                    assertThat(finding.severity()).isEqualTo(Severity.REFUSED);
+                    assertThat(finding.severity()).isEqualTo(Severity.INVALID);
                     assertThat(finding.toString())
                             .contains(variable, "line break")
                             .doesNotContain("sesame");
@@ -166,6 +166,20 @@ class ValidatorTest {
                 .singleElement()
                 .asString()
                 .contains(variable, "not valid UTF-8");
+    }
+
+    @Test
+    void aVariableOfTheLogThatWasNotUtf8IsIgnored() {
+        Map<String, String> environment = Map.of("PATRONI_LOG_DATEFORMAT", "%d" + (char) 0xFFFD);
+
+        assertThat(
+                        Configurations.read(directory, ShelfConfiguration.COMPLETE, environment)
+                                .findings())
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.severity()).isEqualTo(Severity.INVALID);
+                    assertThat(finding.text()).contains("not valid UTF-8", "ignored");
+                });
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.LocalAddress;
 import io.tamada.pg.sql.PgVersion;
+import io.tamada.pg.sql.Pgpass;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,10 @@ final class Initdb {
         if (!forbidden.isEmpty()) {
             return "bootstrap.initdb: options reserved for the agent are not allowed: "
                     + String.join(", ", forbidden);
+        }
+        if (!Stream.of(settings.superuser, settings.replication, settings.rewind)
+                .allMatch(Pgpass::canHold)) {
+            return "postgresql.authentication: a user name or password contains a line break or a null character, which libpq's password file cannot hold; remove it";
         }
         String missing = binaries.missing("initdb");
         if (missing != null) {

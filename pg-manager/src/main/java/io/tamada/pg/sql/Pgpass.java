@@ -38,6 +38,12 @@ public final class Pgpass {
                         name.equals("*") || name.replaceAll("(?s)\\\\(.)", "$1").equals(user));
     }
 
+    /// Whether a login can be written on one line.
+    public static boolean canHold(Credentials role) {
+        String login = role.username() + (role.password() == null ? "" : role.password().reveal());
+        return login.chars().noneMatch(c -> c == '\n' || c == '\r' || c == 0);
+    }
+
     /// The lines for one role on one address; empty without a password.
     public static String lines(ServerAddress address, Credentials role) {
         if (role.password() == null) {

@@ -3,6 +3,8 @@ package io.tamada.pg.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
@@ -107,6 +109,20 @@ class NewClusterDefaultsTest extends ServerFixture {
 
         assertThat(server.sql("SELECT current_user", WITHOUT_PASSWORD)).isEqualTo("super");
         assertThat(methods(server)).containsOnly("peer", "trust");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"superuser", "replication", "rewind"})
+    void noClusterIsCreatedWithAPasswordThatLibpqCannotRead(String user) {
+        Map<String, ?> login = Map.of("username", "someone", "password", "sesame\n");
+        TestServer server = bare("one", Map.of("authentication", Map.of(user, login)), Map.of());
+
+        assertThat(server.run(new PostgresTask.Initialize()))
+                .isInstanceOf(TaskResult.Failed.class)
+                .asString()
+                .contains("line break")
+                .doesNotContain("sesame");
+        assertThat(server.data().resolve("PG_VERSION")).doesNotExist();
     }
 
     private TestServer bare(String name, Map<String, ?> more, Map<String, ?> bootstrap) {
