@@ -115,6 +115,20 @@ class GeneratedConfigurationTest {
             assertThat(said(environment, generate)).isEmpty();
             assertThat(rulesIn(file)).isEqualTo(List.of(rule));
 
+            String trust = "local all all trust";
+            Files.write(hba, List.of(trust, rule));
+
+            assertThat(said(environment, generate)).isEmpty();
+            assertThat(rulesIn(file)).isEqualTo(List.of(trust, rule));
+
+            String notice = "# CAUTION: Configuring the system for local \"trust\" authentication";
+            for (String ofInitdb : List.of(notice, "local replication all trust")) {
+                Files.write(hba, List.of(ofInitdb, trust));
+
+                assertThat(said(environment, generate)).contains("# from initdb");
+                assertThat(rulesIn(file)).asString().contains(trust + " # from initdb");
+            }
+
             Files.writeString(
                     hba,
                     "local all jürgen peer\n",

@@ -89,9 +89,9 @@ record ServerConfiguration(
         for (String kind : List.of("hba", "ident")) {
             Path rules = Path.of(value(kind + "_file"));
             if (directory != null && rules.equals(directory.resolve("pg_" + kind + ".conf"))) {
-                List<String> lines = entries(rules, "postgresql.pg_" + kind);
+                List<String> lines = entries(rules, kind);
                 if (!lines.isEmpty()) {
-                    section.put("pg_" + kind, kind.equals("hba") ? marked(lines) : lines);
+                    section.put("pg_" + kind, lines);
                 }
             } else {
                 parameters.put(kind + "_file", rules.toString());
@@ -125,13 +125,14 @@ record ServerConfiguration(
 
     /// Returns all entries of a file, or none: the agent replaces the file by what the setting has,
     /// and leaves it alone without the setting.
-    private List<String> entries(Path file, String setting) {
+    private List<String> entries(Path file, String kind) {
         String problem;
         try {
-            List<AccessLine> entries =
-                    AccessLine.in(PostgresText.read(file).lines(), server.version() >= 140_000);
+            List<String> lines = PostgresText.read(file).lines();
+            List<AccessLine> entries = AccessLine.in(lines, server.version() >= 140_000);
             if (entries.stream().map(AccessLine::code).noneMatch(Input::isGarbled)) {
-                return entries.stream().map(ServerConfiguration::line).toList();
+                List<String> copies = entries.stream().map(ServerConfiguration::line).toList();
+                return kind.equals("hba") ? marked(copies, lines) : copies;
             }
             problem = "an entry of " + file + " is not valid UTF-8";
         } catch (Input.Refused e) {
@@ -140,8 +141,8 @@ record ServerConfiguration(
             problem = file + " cannot be read";
         }
         warnings.accept(
-                "%s is left out, because %s; the agent will use the file as it is"
-                        .formatted(setting, problem));
+                "postgresql.pg_%s is left out, because %s; the agent will use the file as it is"
+                        .formatted(kind, problem));
         return List.of();
     }
 
@@ -150,8 +151,8 @@ record ServerConfiguration(
                 .compact();
     }
 
-    private List<String> marked(List<String> hba) {
-        List<String> marked = hba.stream().map(InitialRules::copied).toList();
+    private List<String> marked(List<String> hba, List<String> file) {
+        List<String> marked = InitialRules.copied(hba, file);
         if (!marked.equals(hba)) {
             warnings.accept(
                     "postgresql.pg_hba: the rules marked '# from initdb' let every user of this host log in as any role; replace them");

@@ -20,6 +20,9 @@ public record InitialRules(List<String> hba, List<String> ident) {
     /// Marks a rule that was copied into the configuration, and that the user has not chosen.
     private static final String COPIED = " # from initdb";
 
+    private static final String NOTICE =
+            "# CAUTION: Configuring the system for local \"trust\" authentication";
+
     private static final String SOCKET = "/";
 
     /// @param overSocket the value of `use_unix_socket`
@@ -90,11 +93,23 @@ public record InitialRules(List<String> hba, List<String> ident) {
                 .toList();
     }
 
-    /// Returns a line of an existing file as it goes into `postgresql.pg_hba`.
-    public static String copied(String line) {
-        boolean trusts =
-                HbaRules.of(List.of(line)).rules().stream().anyMatch(InitialRules::isOfInitdb);
-        return trusts && !line.endsWith(COPIED) ? line + COPIED : line;
+    /// Returns the entries of an existing file as they go into `postgresql.pg_hba`.
+    ///
+    /// `initdb` writes several `trust` rules and a notice. A single rule without that notice was
+    /// written by the user, and stays as it is.
+    ///
+    /// @param file all lines of the file
+    public static List<String> copied(List<String> entries, List<String> file) {
+        boolean ofInitdb =
+                file.contains(NOTICE) || entries.stream().filter(InitialRules::trusts).count() > 1;
+        return entries.stream()
+                .map(line ->
+                        ofInitdb && trusts(line) && !line.endsWith(COPIED) ? line + COPIED : line)
+                .toList();
+    }
+
+    private static boolean trusts(String line) {
+        return HbaRules.of(List.of(line)).rules().stream().anyMatch(InitialRules::isOfInitdb);
     }
 
     private static boolean isOfInitdb(HbaRules.Rule rule) {
