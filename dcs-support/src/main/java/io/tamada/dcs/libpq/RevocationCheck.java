@@ -1,5 +1,7 @@
 package io.tamada.dcs.libpq;
 
+import io.tamada.ha.limits.Input;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -19,6 +21,8 @@ record RevocationCheck(X509TrustManager trust, List<CRL> lists) implements X509T
 
     /// Reads `sslcrl` and the hashed names in `sslcrldir`. Like libpq, it skips a file that it
     /// cannot use.
+    ///
+    /// @throws Input.Refused if they are too large; without them a revoked server would be trusted
     static List<CRL> read(String file, String directory) throws IOException {
         List<Path> files = new ArrayList<>(List.of(Path.of(file)));
         if (!directory.isEmpty() && Files.isDirectory(Path.of(directory))) {
@@ -26,11 +30,18 @@ record RevocationCheck(X509TrustManager trust, List<CRL> lists) implements X509T
                 entries.filter(path -> path.toString().matches(".*\\.r\\d+")).forEach(files::add);
             }
         }
-        return files.stream().filter(Files::isRegularFile).flatMap(RevocationCheck::lists).toList();
+        files.removeIf(path -> !Files.isRegularFile(path) || !Files.isReadable(path));
+        if (files.stream().mapToLong(path -> path.toFile().length()).sum() > Input.BYTES_MAX) {
+            throw new Input.Refused(
+                    "the revocation lists in sslcrl and sslcrldir are too large; the limit is %d bytes"
+                            .formatted(Input.BYTES_MAX));
+        }
+        return files.stream().flatMap(RevocationCheck::lists).toList();
     }
 
     private static Stream<CRL> lists(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
+        // The factory reads PEM one byte at a time.
+        try (InputStream in = new ByteArrayInputStream(Input.bytes(file))) {
             return List.<CRL>copyOf(CertificateFactory.getInstance("X.509").generateCRLs(in))
                     .stream();
         } catch (IOException | CertificateException | CRLException _) {

@@ -1,5 +1,6 @@
 package io.tamada.node.pooler;
 
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -70,8 +71,9 @@ record IncludeFile(Path path, Map<String, String> databases) {
 
     boolean names(Target target) throws IOException {
         return Files.exists(path)
+                && Files.size(path) <= Input.BYTES_MAX
                 && agrees(
-                        new String(Files.readAllBytes(path), StandardCharsets.UTF_8).strip(),
+                        new String(Input.bytes(path), StandardCharsets.UTF_8).strip(),
                         content(target).strip(),
                         target);
     }
@@ -92,9 +94,8 @@ record IncludeFile(Path path, Map<String, String> databases) {
     private void overwrite(byte[] content) throws IOException {
         try (FileChannel file =
                 FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.CREATE)) {
-            ByteBuffer padded =
-                    ByteBuffer.allocate(Math.max(content.length, Math.toIntExact(file.size())))
-                            .put(content);
+            int old = (int) Math.min(file.size(), Input.BYTES_MAX);
+            ByteBuffer padded = ByteBuffer.allocate(Math.max(content.length, old)).put(content);
             while (padded.hasRemaining()) {
                 padded.put((byte) '\n');
             }

@@ -1,10 +1,7 @@
 package io.tamada.node.pooler;
 
-import java.io.BufferedReader;
+import io.tamada.pg.internal.PostgresText;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -62,7 +59,7 @@ enum LoginSource {
                             && read(config.getOrDefault("auth_hba_file", ""), LoginSource::hasLdap)
                     ? UNKNOWN
                     : DATABASE;
-        } catch (IOException | UncheckedIOException _) {
+        } catch (IOException _) {
             return UNKNOWN;
         }
     }
@@ -84,11 +81,6 @@ enum LoginSource {
         if (!name.startsWith("/") || !Files.isRegularFile(Path.of(name))) {
             throw new IOException(name + " is not the absolute path of a file");
         }
-        try (BufferedReader text =
-                new BufferedReader(
-                        new InputStreamReader(
-                                Files.newInputStream(Path.of(name)), StandardCharsets.UTF_8))) {
-            return reader.apply(text.lines());
-        }
+        return reader.apply(PostgresText.read(Path.of(name)).lines().stream());
     }
 }

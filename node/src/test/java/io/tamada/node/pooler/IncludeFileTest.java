@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -50,6 +51,19 @@ class IncludeFileTest {
                 .doesNotContain("elsewhere");
         assertThat(file.names(PRIMARY)).isTrue();
         assertThat(file.names(target(5433, null))).isFalse();
+    }
+
+    @Test
+    void aFileThatNoHeapCouldHoldIsReplaced() throws IOException {
+        IncludeFile file = file("", "rw-r-----");
+        try (RandomAccessFile sparse = new RandomAccessFile(file.path().toFile(), "rw")) {
+            sparse.setLength(3L << 30);
+        }
+        assertThat(file.names(PRIMARY)).isFalse();
+
+        file.write(PRIMARY);
+
+        assertThat(file.names(PRIMARY)).isTrue();
     }
 
     @Test

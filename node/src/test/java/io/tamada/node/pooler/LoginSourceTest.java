@@ -2,6 +2,7 @@ package io.tamada.node.pooler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.limits.Input;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,5 +84,13 @@ class LoginSourceTest {
                 Map.of("auth_type", "hba", "auth_hba_file", file("hba", rules));
 
         assertThat(LoginSource.of("tamada", config, KNOWN)).isEqualTo(source);
+    }
+
+    @Test
+    void aFilePastTheLimitDecidesNothing() throws IOException {
+        String users = file("users", "\"lookup\" \"" + "a".repeat(Input.BYTES_MAX) + "\"");
+
+        assertThat(LoginSource.of("tamada", Map.of("auth_file", users), KNOWN))
+                .isEqualTo(LoginSource.UNKNOWN);
     }
 }

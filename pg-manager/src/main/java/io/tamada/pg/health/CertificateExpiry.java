@@ -1,5 +1,6 @@
 package io.tamada.pg.health;
 
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
 import io.tamada.pg.internal.Credentials;
@@ -7,9 +8,9 @@ import io.tamada.pg.login.Logins;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
@@ -75,7 +76,7 @@ final class CertificateExpiry {
         if (file == null) {
             return Stream.empty();
         }
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
+        try (InputStream in = new ByteArrayInputStream(Input.bytes(Path.of(file)))) {
             return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
                     .map(X509Certificate.class::cast);
         } catch (IOException | GeneralSecurityException e) {
