@@ -5,6 +5,7 @@ import io.tamada.dcs.JsonException;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.dcs.DcsKey;
+import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. Several connections to the same cluster can share one instance.
 public final class ClusterDecoder {
+
+    /// The copies of a document share its scalars, so an object or a list takes more of the heap.
+    private static final int CONTAINER_WEIGHT = 2;
 
     /// A decoded entry.
     ///
@@ -103,6 +107,9 @@ public final class ClusterDecoder {
             }
             case CONFIG -> {
                 Versioned<ConfigDocument> config = versioned(document(entry, problems), entry);
+                if (config == null && text.length() > Input.KEY_VALUES_MAX) {
+                    problems.add(ConfigLimit.UNREAD);
+                }
                 yield view -> view.config(config);
             }
             case UPGRADE -> {
@@ -150,11 +157,29 @@ public final class ClusterDecoder {
     private static @Nullable ConfigDocument document(
             KeyValueStore.Entry entry, List<String> problems) {
         try {
-            return ConfigDocument.of(Json.parseObject(entry.value(), Input.KEY_VALUES_MAX));
+            Map<String, @Nullable Object> tree = Json.parseObject(entry.value());
+            if (weight(tree) > (long) Input.KEY_VALUES_MAX * CONTAINER_WEIGHT) {
+                throw new JsonException("JSON: more values than the limit allows");
+            }
+            return ConfigDocument.of(tree);
         } catch (JsonException e) {
             problems.add(entry.key() + ": " + Errors.text(e));
             return null;
         }
+    }
+
+    private static long weight(@Nullable Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return weight(map.values());
+        }
+        if (!(value instanceof Collection<?> all)) {
+            return 1;
+        }
+        long sum = CONTAINER_WEIGHT;
+        for (Object each : all) {
+            sum += weight(each);
+        }
+        return sum;
     }
 
     private static LeaderKey leader(KeyValueStore.Entry entry, List<String> problems) {

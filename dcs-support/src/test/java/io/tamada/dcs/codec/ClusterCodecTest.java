@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.limits.ConfigLimit;
+import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -43,6 +45,15 @@ class ClusterCodecTest {
 
     private static ClusterView decode(String key, String text) {
         return ClusterCodec.decode(List.of(new KeyValueStore.Entry(key, text, REVISION, null)));
+    }
+
+    @Test
+    void aConfigurationPastTheLimitDiffersFromABrokenOne() {
+        String large = "{\"a\": [" + "[],".repeat(Input.KEY_VALUES_MAX) + "1]}";
+
+        assertThat(understood("config", large.replace("[]", "1")).config()).isNotNull();
+        assertThat(decode("config", large).problems()).contains(ConfigLimit.UNREAD);
+        assertThat(decode("config", "{").problems()).doesNotContain(ConfigLimit.UNREAD);
     }
 
     private static ClusterView understood(String key, String text) {

@@ -12,6 +12,10 @@ public final class ConfigLimit {
     public static final int CHARACTERS_MAX = 500_000;
     public static final int VALUES_MAX = 10_000;
 
+    /// The problem of a view whose configuration is there, but may only be too large to be read.
+    public static final String UNREAD =
+            "config: too large to be replaced automatically; store a smaller one with PUT /config";
+
     /// The quotes and the separator of a key or a value.
     private static final int PUNCTUATION = 3;
 

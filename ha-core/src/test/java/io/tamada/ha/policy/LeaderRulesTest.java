@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.FailsafeList;
@@ -87,6 +88,15 @@ class LeaderRulesTest {
         Turn turn = leader().configMissing().turn();
         assertThat(turn.wrote(Rule.RESTORE_CONFIG)).isInstanceOf(DcsEntry.Config.class);
         turn.ends(Rule.LEADS);
+    }
+
+    @Test
+    void a_configuration_that_is_too_large_to_read_is_not_overwritten() {
+        leader().configMissing()
+                .store(view -> view.problems(List.of(ConfigLimit.UNREAD)))
+                .turn()
+                .ends(Rule.LEADS)
+                .never(Rule.RESTORE_CONFIG);
     }
 
     @Test
