@@ -33,6 +33,7 @@ public final class FaultInjector {
     private final Map<String, Long> removals = new HashMap<>();
 
     private long injected;
+    private long heals;
 
     public FaultInjector(World world, Supervisor supervisor, Operators operators) {
         this.world = world;
@@ -73,10 +74,15 @@ public final class FaultInjector {
                 "begins",
                 () -> entry.fault() + " for " + entry.lastsNanos() / 1_000_000 + " ms");
         apply(entry.fault());
+        long healedBefore = heals;
         world.scheduler()
                 .in(
                         entry.lastsNanos(),
                         () -> {
+                            // That host has returned already, and a later outage must last.
+                            if (heals != healedBefore && entry.fault() instanceof Fault.PowerOff) {
+                                return;
+                            }
                             world.note("fault", "ends", () -> entry.fault().toString());
                             end(entry.fault());
                         });
@@ -362,6 +368,7 @@ public final class FaultInjector {
 
     /// Ends all active faults.
     public void heal() {
+        heals++;
         world.note("fault", "healed", () -> "all faults");
         world.network().heal();
         world.store().silence(false);
