@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 /// Thread-safe: an effect runs on the thread of its caller.
 public final class Actions {
 
+    private static final System.Logger LOG = System.getLogger(Actions.class.getName());
     private static final int NAMED_MAX = 20;
 
     private final BooleanSupplier paused;
@@ -60,6 +61,10 @@ public final class Actions {
     }
 
     private void report(ServerAction done) {
+        if (journals.isEmpty()) {
+            // Without an engine, there is no journal to log it.
+            LOG.log(System.Logger.Level.WARNING, "{0} ({1})", done.text(), done.because());
+        }
         journals.forEach(journal -> journal.accept(done));
     }
 }
