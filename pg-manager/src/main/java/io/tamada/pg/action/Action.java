@@ -138,7 +138,7 @@ public enum Action {
 
     /// Returns the ID in the journal.
     public String id() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return name().toLowerCase(Locale.ROOT);
     }
 
     public InPause inPause() {

@@ -29,7 +29,7 @@ class ActionsTest {
         assertThat(journal)
                 .containsExactly(
                         new ServerAction(
-                                "drop-slot",
+                                "drop_slot",
                                 "drop a replication slot: a, b",
                                 "nobody needs it",
                                 null));
@@ -51,7 +51,7 @@ class ActionsTest {
         }
 
         assertThat(ran).containsExactly(Action.KILL_SERVER);
-        assertThat(journal).extracting(ServerAction::id).containsExactly("kill-server");
+        assertThat(journal).extracting(ServerAction::id).containsExactly("kill_server");
     }
 
     @Test

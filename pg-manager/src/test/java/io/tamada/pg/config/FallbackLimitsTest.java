@@ -116,7 +116,7 @@ class FallbackLimitsTest extends ServerFixture {
         assertThat(journal)
                 .hasSize(2)
                 .allSatisfy(entry -> {
-                    assertThat(entry.id()).isEqualTo("start-with-previous-values");
+                    assertThat(entry.id()).isEqualTo("start_with_previous_values");
                     assertThat(entry.text())
                             .endsWith(": postgresql.parameters.max_files_per_process");
                     assertThat(entry.because()).contains("FATAL", "same");

@@ -118,7 +118,7 @@ class DataStoreTest {
         assertThat(journal)
                 .singleElement()
                 .satisfies(entry -> {
-                    assertThat(entry.id()).isEqualTo("delete-data");
+                    assertThat(entry.id()).isEqualTo("delete_data");
                     assertThat(entry.text()).endsWith(root.toString());
                     assertThat(entry.because()).isEqualTo("of a test");
                 });

@@ -84,7 +84,7 @@ class LogicalSlotCopyTest extends ServerFixture {
         List<ServerAction> journal = new CopyOnWriteArrayList<>();
         var _ = standby.manager.onAction(journal::add);
         copy();
-        assertThat(journal).extracting(ServerAction::id).doesNotContain("drop-stuck-slot");
+        assertThat(journal).extracting(ServerAction::id).doesNotContain("drop_stuck_slot");
         leader.sql("SELECT pg_drop_replication_slot('events')");
         leader.sql(CREATE);
         // An immediate shutdown leaves this file if the slot was being saved.
@@ -94,7 +94,7 @@ class LogicalSlotCopyTest extends ServerFixture {
 
         String position = "SELECT restart_lsn FROM pg_replication_slots WHERE slot_name = 'events'";
         assertThat(standby.sql(position)).isEqualTo(leader.sql(position));
-        assertThat(journal).extracting(ServerAction::id).containsOnlyOnce("drop-stuck-slot");
+        assertThat(journal).extracting(ServerAction::id).containsOnlyOnce("drop_stuck_slot");
     }
 
     @Test

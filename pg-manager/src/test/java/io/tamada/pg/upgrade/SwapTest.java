@@ -114,9 +114,9 @@ class SwapTest {
         assertThat(journal)
                 .extracting(action -> action.id() + " " + action.text())
                 .anyMatch(line ->
-                        line.startsWith("move-version") && line.endsWith(data + " to " + old))
+                        line.startsWith("move_version") && line.endsWith(data + " to " + old))
                 .anyMatch(line ->
-                        line.startsWith("delete-old-version") && line.contains(old.toString()));
+                        line.startsWith("delete_old_version") && line.contains(old.toString()));
     }
 
     /// Does the first renames of a swap, as an agent that was then killed.

@@ -62,7 +62,7 @@ class WhyAfterRestartTest {
         Eventually.await(
                 "why explains the drop",
                 Cluster.TIMEOUT,
-                () -> why(cluster).contains("[drop-slot]") && why(cluster).contains(DROPPED));
+                () -> why(cluster).contains("[drop_slot]") && why(cluster).contains(DROPPED));
     }
 
     private static String awaitWhy(Cluster cluster, Member leader, String reason) throws Exception {
