@@ -71,6 +71,9 @@ final class Causes {
                     HealthReasons.FEW_SYNC_STANDBYS,
                     HealthReasons.NO_FAILOVER);
 
+    private static final List<AlarmCode> OF_COMMITS =
+            List.of(AlarmCode.COMMITS_BLOCKED, AlarmCode.COMMITS_WAITING);
+
     private final ClusterHealth health;
 
     Causes(ClusterHealth health) {
@@ -96,6 +99,12 @@ final class Causes {
                     health.reasons().stream().filter(other -> isOneOf(other, LOST)).toList();
             return voters.size() <= lost.size() ? Optional.of(lost.getFirst()) : Optional.empty();
         }
+        if (isOneOf(reason, OF_COMMITS) && isStandbyOutBesidesALostOne()) {
+            // Either standby could confirm the commits, so neither is the cause.
+            return first(
+                    Stream.of(OF_DCS, OF_ROUTES, OF_COMMITS).flatMap(List::stream).toList(),
+                    _ -> true);
+        }
         if (isOneOf(reason, OF_CLUSTER)) {
             return first(
                     Stream.of(
@@ -118,6 +127,13 @@ final class Causes {
         }
         Optional<Reason> own = first(OF_MEMBER, sameMember).filter(cause -> !cause.equals(reason));
         return own.isEmpty() && isOneOf(reason, NO_STREAM) ? ofLeader() : own;
+    }
+
+    private boolean isStandbyOutBesidesALostOne() {
+        Predicate<Reason> ofStandby = reason -> !reason.about().equals(health.leader());
+        return first(LOST, ofStandby).isPresent()
+                && (first(List.of(HealthReasons.DOWN), ofStandby).isPresent()
+                        || first(NO_STREAM, ofStandby).isPresent());
     }
 
     private Optional<Reason> ofLeader() {

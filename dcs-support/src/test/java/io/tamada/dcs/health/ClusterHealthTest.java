@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.health.ClusterHealth.State;
+import io.tamada.dcs.health.internal.ActionPlan;
 import io.tamada.dcs.health.internal.Claim;
 import io.tamada.dcs.health.internal.FailoverTime;
 import io.tamada.dcs.health.internal.HealthFacts;
@@ -563,6 +564,41 @@ class ClusterHealthTest {
                                 .alarm()
                                 .remedy())
                 .endsWith("tamadactl failover demo --candidate b");
+    }
+
+    @Test
+    void aLostMemberIsNotBlamedForCommitsThatWaitForAClone() {
+        strictQuorum();
+        reports.remove(C);
+        report(B, "'state': 'creating replica', 'role': 'uninitialized'");
+
+        assertThat(causes(ClusterHealth.of(facts())))
+                .containsExactlyInAnyOrder(
+                        "cluster commits_blocked", "b member_down", "c member_unreachable");
+    }
+
+    @Test
+    void aPlanWarnsOfBlockedCommitsOnlyForTheLastStandbyThatConfirmsThem() {
+        strictQuorum();
+        for (String upstream : List.of("a", "gone")) {
+            standby(C, END, STREAMING + ", 'tags': {'replicatefrom': '%s'}".formatted(upstream));
+            assertThat(planToRestart(B)).as(upstream).doesNotContain("commits_");
+        }
+
+        standby(C, END, STREAMING + ", 'tags': {'nosync': true}");
+        assertThat(planToRestart(B)).contains("commits_blocked");
+
+        reports.remove(B);
+        assertThat(planToRestart(C)).doesNotContain("commits_");
+    }
+
+    private String planToRestart(MemberName name) {
+        return Json.compact(
+                ActionPlan.of(
+                        ActionPlan.Action.RESTART,
+                        name.value(),
+                        facts(),
+                        ClusterHealth.of(facts()).failover()));
     }
 
     @Test

@@ -282,6 +282,7 @@ public final class ActionPlan {
         boolean last =
                 mode.isSynchronous()
                         && !facts.settings().isStandbyCluster()
+                        && !standby.tags().noSync()
                         && facts.members().stream()
                                 .noneMatch(other -> canReplace(other, standby, view));
         if (last && mode.isStrict()) {
@@ -306,11 +307,14 @@ public final class ActionPlan {
 
     /// Whether another member could confirm commits in the place of a standby.
     public static boolean canReplace(MemberStatus other, MemberStatus standby, ClusterView view) {
+        MemberName upstream = other.tags().replicateFrom();
         return !other.name().equals(standby.name())
                 && !view.leader().isHeldBy(other.name())
                 && "streaming".equals(other.replicationState())
                 && !other.tags().noSync()
-                && other.tags().replicateFrom() == null;
+                && (upstream == null
+                        || view.leader().isHeldBy(upstream)
+                        || view.member(upstream) == null);
     }
 
     private void refuse(String code, String message) {
