@@ -17,6 +17,11 @@ public record Finding(boolean refuses, String text) {
     public static final String CREDENTIALS =
             "check ctl.authentication, the certificates in ctl, and restapi.allowlist";
 
+    /// Whether the members must try a change, because it concerns PostgreSQL.
+    public static boolean needsTrial(ConfigDocument before, ConfigDocument after) {
+        return !before.section("postgresql").equals(after.section("postgresql"));
+    }
+
     /// Returns the findings that are the same on all members.
     ///
     /// @param problems the mistakes that the change adds
@@ -69,7 +74,7 @@ public record Finding(boolean refuses, String text) {
         return new Finding(false, "not checked: " + why);
     }
 
-    /// A member that does not admit the caller prevents a change.
+    /// A member that does not admit the caller prevents a change that needs a trial.
     public static Finding denied(String details) {
         return new Finding(true, "not checked: %s; %s".formatted(details, CREDENTIALS));
     }

@@ -156,21 +156,24 @@ record ConfigEditEndpoint(
                                                 candidate,
                                                 TRIAL_TIMEOUT),
                         () -> new Reply.Silent("the request was cancelled"));
+        boolean needsTrial = Finding.needsTrial(before, after);
         for (int i = 0; i < members.size(); i++) {
             MemberStatus member = members.get(i);
-            findings(member, replies.get(i)).forEach(finding -> review.add(finding, member));
+            findings(member, replies.get(i), needsTrial)
+                    .forEach(finding -> review.add(finding, member));
         }
         return null;
     }
 
-    private static List<Finding> findings(MemberStatus member, Reply reply) {
+    private static List<Finding> findings(MemberStatus member, Reply reply, boolean needsTrial) {
         Map<?, ?> trial = trial(reply);
         if (trial.isEmpty()) {
             return List.of(
                     switch (reply) {
                         case Reply.Silent(String problem) -> Finding.notTried(member, 0, problem);
                         case Reply.Answered(int status, _, String text) ->
-                                member.software() != null
+                                needsTrial
+                                                && member.software() != null
                                                 && ErrorCode.ofStatus(status)
                                                         == ErrorCode.ACCESS_DENIED
                                         ? Finding.denied(text)

@@ -12,8 +12,8 @@ const timestamp = control => control.value ? new Date(control.value).toISOString
 const effect = ({ severity, message, scheduled_at: at }) =>
   make("p", { class: SEVERITY_COLORS[severity] }, message, at && make("small", {}, `Scheduled for ${when(at)}`));
 
-const costsMore = (plan, confirmed) =>
-  plan.effects.some(one => one.severity !== "info" && !confirmed.effects.some(other => JSON.stringify(other) === JSON.stringify(one)));
+const hasNewEffect = (plan, confirmed) =>
+  plan.effects.some(one => !confirmed.effects.some(other => JSON.stringify(other) === JSON.stringify(one)));
 
 // state: the current cluster state. done: is called when a command has ended.
 export function commands(state, done) {
@@ -30,7 +30,7 @@ export function commands(state, done) {
         // A dialog can stay open for long.
         const now = await readPlan();
         if (!dialog.isOpen) return;
-        if (now.leader !== plan.leader || costsMore(now, plan)) {
+        if (now.leader !== plan.leader || hasNewEffect(now, plan)) {
           present(now, now.leader === plan.leader ? asked : form(now));
           throw new Error("The cluster has changed meanwhile, so nothing was done yet. Read the dialog again.");
         }

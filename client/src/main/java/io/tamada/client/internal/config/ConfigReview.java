@@ -55,9 +55,7 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
     ///
     /// @throws InvalidRequest if a member does not admit this client
     public ConfigCheck whereNeeded() {
-        return change.before().section("postgresql").equals(change.after().section("postgresql"))
-                ? here()
-                : admittedEverywhere();
+        return Finding.needsTrial(change.before(), change.after()) ? admittedEverywhere() : here();
     }
 
     /// @throws InvalidRequest if a member does not admit this client

@@ -90,6 +90,35 @@ class ConsoleAccessTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    void aMemberThatDoesNotAdmitTheOthersPreventsOnlyChangesOfPostgresql() throws IOException {
+        Member closed = cluster.standbys().getFirst();
+        closed.edit("restapi: {allowlist: [192.0.2.1]}");
+        closed.stop();
+        closed.start();
+        try {
+            cluster.awaitHealthy();
+            browser.open(cluster.awaitPrimary().rest().uri("/console/"));
+            page.awaitSummary("good", "3 of 3 members healthy");
+            page.press("Edit configuration…");
+            page.signIn();
+            page.edit("c.max_timelines_history = 500; c.postgresql.parameters.work_mem = '5MB'");
+            page.confirm("Show the change");
+            page.awaitText("#dialog-error", "This change is refused", closed + ": not checked");
+
+            page.edit("delete c.postgresql.parameters.work_mem");
+            page.confirm("Show the change");
+            page.awaitText("#dialog-body", closed + ": not checked");
+            page.confirm("Apply");
+            page.awaitMessage("The configuration was changed.");
+        } finally {
+            closed.edit("restapi: {allowlist: null}");
+            closed.stop();
+            closed.start();
+        }
+    }
+
     private static void authenticateReads(Member member, boolean on) throws IOException {
         member.edit("restapi: {authenticate_reads: %s}".formatted(on));
         member.rest().post("/reload", Map.of());

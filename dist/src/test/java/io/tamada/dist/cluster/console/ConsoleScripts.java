@@ -52,9 +52,27 @@ final class ConsoleScripts {
     /// Collects in `shown` what the header says from now on.
     static final String WATCH_HEADER =
             """
-            const header = document.querySelector('#summary');
+            const header = document.querySelector('#summary'), outlook = document.querySelector('#failover');
             window.shown = new Set();
-            new MutationObserver(() => shown.add(header.textContent)).observe(header, { childList: true });
+            for (const line of [header, outlook]) new MutationObserver(() => shown.add(line.textContent)).observe(line, { childList: true });
+            """;
+
+    /// Draws a chart with many changes of the leader, and sets `overprinted` to the labels that
+    /// overlap or leave it.
+    static final String CROWDED_CHART =
+            """
+            window.overprinted = null;
+            import('./charts.js').then(({ draw, walSeries }) => {
+              const samples = Array.from({ length: 120 }, (_, i) =>
+                ({ at: new Date(i * 5000).toISOString(), position: i, leader: `db-member-${Math.floor(i / 7) % 3}` }));
+              const box = document.querySelector('#wal-chart');
+              draw(box, 'WAL written', samples, walSeries(samples), '/s');
+              const labels = [...box.querySelectorAll('text')].map(t => [t.textContent, t.getBoundingClientRect()]);
+              const meet = (a, b) => a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+              const names = labels.filter(([text]) => text.startsWith('db-'));
+              window.overprinted = !names.length ? 'no names' : names
+                .filter(([, a]) => a.right > box.getBoundingClientRect().right || labels.some(([, b]) => meet(a, b))).map(([text]) => text).join();
+            });
             """;
 
     private ConsoleScripts() {}

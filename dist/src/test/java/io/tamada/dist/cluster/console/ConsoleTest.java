@@ -161,6 +161,37 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
+    void aConcurrentChangeOfAParameterOrAListIsShown() throws Exception {
+        int limit = Integer.parseInt(cluster.awaitPrimary().query("show max_connections"));
+        openEditor();
+        page.edit("c.postgresql.parameters.max_connections = 180; c.ignore_slots = [{name: 'b'}]");
+        try {
+            cluster.ctl(
+                    "edit-config",
+                    "--force",
+                    "-p",
+                    "max_connections=220",
+                    "-s",
+                    "ignore_slots=[{name: a}]");
+            page.confirm("Show the change");
+            page.awaitText(
+                    "#dialog-error",
+                    "max_connections is now 220; you entered 180",
+                    "ignore_slots is now [{\"name\":\"a\"}]; you entered [{\"name\":\"b\"}]");
+
+            page.edit("c.ignore_slots.push({name: 'b'})");
+            page.confirm("Show the change");
+            page.confirm("Apply");
+            page.awaitMessage("The configuration was changed.");
+            assertThat(host.rest().read("/config").replaceAll("\\s", ""))
+                    .contains("\"max_connections\":220", "[{\"name\":\"a\"},{\"name\":\"b\"}]");
+        } finally {
+            setMaxConnections(limit);
+        }
+    }
+
+    @Test
+    @Tag("full")
     void aRefusedEditIsNotStoredAndCanBeCorrected() throws IOException {
         String stored = host.rest().read("/config");
         openEditor();
@@ -184,6 +215,17 @@ class ConsoleTest {
                 Files.createDirectories(Path.of("target", "console")).resolve("review.png"));
         page.press("Back");
         assertThat(page.value("textarea")).contains("5MB");
+    }
+
+    @Test
+    @Tag("full")
+    void markupInTheConfigurationStaysText() throws Exception {
+        cluster.ctl("edit-config", "--force", "-s", "check_timeline=<b>bold</b>");
+        try {
+            page.awaitText("#notices", "<b>bold</b>");
+        } finally {
+            cluster.configure(Map.of("check_timeline", false));
+        }
     }
 
     private void assertRefused(String setting) throws IOException {
@@ -223,6 +265,13 @@ class ConsoleTest {
         page.awaitText("#dialog-body", "replaces the scheduled switchover to " + host, "2098");
         browser.type(ESCAPE);
         page.press("Cancel it…");
+        page.awaitText("#dialog-body", "removes the scheduled switchover to " + host);
+        Map<String, Object> third =
+                Map.of("leader", leader.name(), "scheduled_at", "2097-06-01T12:00:00+00:00");
+        assertThat(host.rest().post("/switchover", third).statusCode()).isEqualTo(202);
+        page.awaitText("#notices", "2097");
+        page.confirm("Cancel the switchover");
+        page.awaitText("#dialog-body", "removes the scheduled switchover to the best", "2097");
         page.confirm("Cancel the switchover");
         page.signIn();
         page.awaitMessage("scheduled switchover deleted");
@@ -232,6 +281,7 @@ class ConsoleTest {
     @Tag("full")
     void aReinitThatWouldBlockCommitsSaysSo() throws IOException {
         Member other = otherStandby();
+        Path hold = holdClones(host);
         cluster.configure(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
         try {
             cluster.awaitSynchronousStandby();
@@ -244,10 +294,53 @@ class ConsoleTest {
             page.awaitRefresh();
             page.press("Reinitialize " + host);
             page.awaitText("#dialog-body .bad", "All commits will block until the clone is done");
+            browser.run(
+                    "document.querySelector('dialog [type=text]').value = '%s'".formatted(host));
+            page.confirm("Reinitialize");
+            page.signIn();
+            page.awaitText("#notices", "creating replica", "commits are blocked");
+            assertThat(
+                            browser.run(
+                                    "return [...document.querySelectorAll('#notices li > span')].map(n => n.firstChild.data).join()"))
+                    .as(page.text("#notices"))
+                    .contains("commits are blocked");
+
+            Files.delete(hold);
+            page.awaitSummary("warn", "2 of 3 members healthy");
         } finally {
+            Files.deleteIfExists(hold);
             other.start();
             cluster.configure(Map.of("synchronous_mode", false, "synchronous_mode_strict", false));
         }
+    }
+
+    @Test
+    @Tag("full")
+    void aSynchronousSwitchoverThreatensNoCommits() throws IOException {
+        cluster.configure(Map.of("synchronous_mode", true));
+        try {
+            cluster.awaitSynchronousStandby();
+            page.awaitText("#failover", "lose no commits");
+            browser.run(ConsoleScripts.WATCH_HEADER);
+            Member next = cluster.synchronousStandbys().getFirst();
+            cluster.switchOver(cluster.awaitPrimary(), next);
+            page.awaitSummary("good", next + " is the leader");
+            assertThat(browser.run("return [...shown].join('; ')")).doesNotContain("could lose");
+        } finally {
+            cluster.configure(Map.of("synchronous_mode", false));
+        }
+    }
+
+    /// Makes the clones of a member wait as long as the returned file exists.
+    private static Path holdClones(Member member) throws IOException {
+        Path hold = Files.createFile(member.folder().resolve("hold"));
+        Path script = member.folder().resolve("hold.sh");
+        Files.writeString(script, "while [ -e '%s' ]; do sleep 0.2; done; exit 1".formatted(hold));
+        member.edit(
+                "postgresql: {create_replica_methods: [hold, basebackup], hold: {command: 'sh %s'}}"
+                        .formatted(script));
+        member.rest().post("/reload", Map.of());
+        return hold;
     }
 
     @Test
@@ -256,16 +349,29 @@ class ConsoleTest {
         Member leader = cluster.awaitPrimary();
         int limit = Integer.parseInt(leader.query("show max_connections"));
         setMaxConnections(limit - 5);
-        try {
-            page.awaitText(
-                    "#notices",
-                    "Restart in this order: %s, %s, %s.".formatted(leader, host, otherStandby()),
-                    "Restart " + leader + "…");
-            page.press("Restart " + host);
-            page.awaitText("#dialog-body", "will still be pending", "only after its primary");
-        } finally {
-            setMaxConnections(limit);
+        page.awaitText(
+                "#notices",
+                "Restart in this order: %s, %s, %s.".formatted(leader, host, otherStandby()),
+                "Restart " + leader + "…");
+        page.press("Restart " + host);
+        page.awaitText("#dialog-body", "will still be pending", "only after its primary");
+        page.confirm("Restart");
+        page.signIn();
+        page.awaitMessage("restarted successfully");
+        page.awaitRefresh();
+        page.awaitText("#notices", "Restart in this order: %s, %s".formatted(leader, host));
+
+        for (Member next : List.of(leader, host, otherStandby())) {
+            cluster.awaitHealthy();
+            page.press("Restart " + next + "…");
+            page.confirm("Restart");
+            page.awaitText("#results .good", "Restart " + next, "restarted successfully");
         }
+        Eventually.await(
+                "no restart is pending",
+                TIMEOUT,
+                () -> !page.text("#notices").contains("a restart"));
+        assertThat(host.query("show max_connections")).isEqualTo(String.valueOf(limit - 5));
     }
 
     private static void setMaxConnections(int value) throws IOException {
@@ -693,6 +799,9 @@ class ConsoleTest {
                 .as("it fits: " + seen)
                 .isEqualTo("true");
         assertThat(browser.run(ConsoleScripts.PALE_TEXTS)).as("contrast: " + seen).isEqualTo("");
+        browser.run(ConsoleScripts.CROWDED_CHART);
+        Eventually.await("the chart", () -> !browser.run("return overprinted").equals("null"));
+        assertThat(browser.run("return overprinted")).as("chart labels: " + seen).isEmpty();
         int height = Integer.parseInt(browser.run("return document.documentElement.scrollHeight"));
         browser.use(scheme, width, height);
         browser.screenshot(Path.of("target", "console", scheme + "-" + width + ".png"));
