@@ -196,6 +196,7 @@ public final class PostgresManager implements PostgresControl {
             probed.accept(look.asked());
         }
         parts.taskProblems.observe(seen);
+        parts.lastUpstream.readOnce();
         parts.dataProbe.look(seen, parts.probes.history(seen));
         parts.replication.observe(look.asked(), bootstrapping);
         parts.archive.observe(look.asked(), seen, parts.dataProbe.facts().history());
@@ -234,6 +235,7 @@ public final class PostgresManager implements PostgresControl {
         return parts.dataProbe
                 .addTo(parts.probes.facts())
                 .slotRecord(parts.replication.slotRecord())
+                .lastUpstream(parts.lastUpstream.current())
                 .hostFault(parts.hostFaults.current(time.nanos()))
                 .build();
     }
@@ -348,6 +350,11 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public void caughtUp() {
         parts.store.caughtUp(flushes);
+    }
+
+    @Override
+    public boolean isInService(Upstream source, Deadline by) throws InterruptedException {
+        return parts.lastUpstream.isInService(source, by);
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.tamada.pg.health.ClosedStandbyProbe;
 import io.tamada.pg.health.ConnectionCheck;
 import io.tamada.pg.health.DataProbe;
 import io.tamada.pg.health.HealthWatch;
+import io.tamada.pg.health.LastUpstream;
 import io.tamada.pg.health.LocalWal;
 import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.health.Probes;
@@ -116,6 +117,7 @@ final class Wiring {
     final Programs programs;
     final Logins logins;
     final SourceCheck sources;
+    final LastUpstream lastUpstream;
     final DataStore store;
     final ControlFile control;
     final OriginFile origin;
@@ -169,6 +171,7 @@ final class Wiring {
         programs = new Programs(data, binaries, runner);
         logins = new Logins(settings, data, postmaster, binaries, runner);
         sources = new SourceCheck(settings, logins);
+        lastUpstream = new LastUpstream(settings, data, files, control, logins, sources);
         checkpointer = new Checkpointer(data, postmaster, session);
         ownWal = new OwnWal(data, control, postmaster, files);
         closed = new ClosedStandby(data, control, postmaster, session);

@@ -35,6 +35,7 @@ public sealed interface Decision {
                     AskConsent _,
                     AskVotes _,
                     AskRecords _,
+                    AskUpstream _,
                     ReadWalEnd _,
                     AskPartners _,
                     AskSlots _,
@@ -89,6 +90,9 @@ public sealed interface Decision {
             peers = Set.copyOf(peers);
         }
     }
+
+    /// Check whether the server that the data directory names still serves this cluster.
+    record AskUpstream(Rule rule, Upstream source) implements Decision {}
 
     /// Read where the WAL of the stopped primary ends.
     record ReadWalEnd(Rule rule) implements Decision {}

@@ -36,6 +36,9 @@ public sealed interface Outcome {
         }
     }
 
+    /// Whether the last upstream still serves this cluster.
+    record OfUpstream(boolean inService) implements Outcome {}
+
     /// The end of the local WAL; null if it is unknown.
     record OfWalEnd(@Nullable Lsn end) implements Outcome {}
 

@@ -43,6 +43,7 @@ public enum Rule {
             "the DCS has no initialize key and this member is a standby: start the agent on the primary first"),
     ASK_RECORDS("the DCS may be outdated: asking what %s know of the cluster"),
     ASK_MEMBERS("the DCS is older than what this member knows: requesting the status of %s"),
+    ASK_UPSTREAM("the DCS is empty: checking whether the last upstream %s is in service"),
     REPLACE_OLD_CONFIG("the DCS has gone back to an earlier configuration: writing the latest one"),
     READ_WAL_END("checking that the data has all WAL that it is known to have written"),
     MEMBERS_IN_OTHER_DCS("skipping the leader race: this DCS is outdated, and %s may use another"),

@@ -93,6 +93,14 @@ public interface PostgresControl extends AutoCloseable {
     /// confirmed. Returns immediately.
     default void caughtUp() {}
 
+    /// Asks the [last upstream][PostgresFacts#lastUpstream] whether it still serves this cluster,
+    /// as its primary or as a standby that receives WAL. Returns by the deadline.
+    ///
+    /// @return also true if a server responds there, but does not say
+    default boolean isInService(Upstream source, Deadline by) throws InterruptedException {
+        return false;
+    }
+
     /// Reads where the last complete WAL record of a stopped primary ends, and changes nothing.
     /// Returns by the deadline. Without it, data from a disk snapshot may be taken for current.
     ///

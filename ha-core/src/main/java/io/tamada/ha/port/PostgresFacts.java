@@ -7,6 +7,7 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.TimelineOrigin;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.WalShortage;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class PostgresFacts {
     private final boolean recoveryConflict;
     private final @Nullable HostFault hostFault;
     private final boolean copied;
+    private final @Nullable Upstream lastUpstream;
     private final @Nullable Lsn redo;
     private final @Nullable WalShortage walShortage;
     private final @Nullable SlotRecord slotRecord;
@@ -41,6 +43,7 @@ public final class PostgresFacts {
         recoveryConflict = b.recoveryConflict;
         hostFault = b.hostFault;
         copied = b.copied;
+        lastUpstream = b.lastUpstream;
         redo = b.redo;
         walShortage = b.walShortage;
         slotRecord = b.slotRecord;
@@ -66,6 +69,7 @@ public final class PostgresFacts {
                 .hostFault(hostFault)
                 .recoveryConflict(recoveryConflict)
                 .copied(copied)
+                .lastUpstream(lastUpstream)
                 .redo(redo)
                 .walShortage(walShortage)
                 .slotRecord(slotRecord)
@@ -130,6 +134,12 @@ public final class PostgresFacts {
         return copied;
     }
 
+    /// Returns the member that this member's standby streamed from before the agent started; null
+    /// if there is none, or if the data is a copy that was made for another member or cluster.
+    public @Nullable Upstream lastUpstream() {
+        return lastUpstream;
+    }
+
     /// Returns the redo point of the running server's last checkpoint or restartpoint; null if it
     /// is unknown. Without it, slots do not retain the WAL that a rewind needs.
     public @Nullable Lsn redo() {
@@ -171,6 +181,7 @@ public final class PostgresFacts {
                 recoveryConflict,
                 hostFault,
                 copied,
+                lastUpstream,
                 redo,
                 walShortage,
                 slotRecord,
@@ -205,6 +216,7 @@ public final class PostgresFacts {
         private boolean recoveryConflict;
         private @Nullable HostFault hostFault;
         private boolean copied;
+        private @Nullable Upstream lastUpstream;
         private @Nullable Lsn redo;
         private @Nullable WalShortage walShortage;
         private @Nullable SlotRecord slotRecord;
@@ -260,6 +272,11 @@ public final class PostgresFacts {
 
         public Builder copied(boolean value) {
             copied = value;
+            return this;
+        }
+
+        public Builder lastUpstream(@Nullable Upstream value) {
+            lastUpstream = value;
             return this;
         }
 

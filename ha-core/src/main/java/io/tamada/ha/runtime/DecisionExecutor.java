@@ -81,6 +81,10 @@ final class DecisionExecutor {
             }
             case Decision.AskRecords(_, var asked) ->
                     outcome = new Outcome.OfRecords(context.peers().records(asked, peers(seen)));
+            case Decision.AskUpstream(_, Upstream source) ->
+                    outcome =
+                            new Outcome.OfUpstream(
+                                    context.postgres().isInService(source, peers(seen)));
             case Decision.ReadWalEnd _ ->
                     outcome = new Outcome.OfWalEnd(context.postgres().endOfWal(peers(seen)));
             case Decision.AskPartners _ -> outcome = new Outcome.OfPartners(absentPartners(seen));

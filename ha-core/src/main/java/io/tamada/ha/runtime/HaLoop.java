@@ -128,6 +128,7 @@ final class HaLoop {
                         Decision.AskConsent _,
                         Decision.AskVotes _,
                         Decision.AskRecords _,
+                        Decision.AskUpstream _,
                         Decision.ReadWalEnd _,
                         Decision.AskPartners _,
                         Decision.AskSlots _,
@@ -158,6 +159,7 @@ final class HaLoop {
         if (step.decision() instanceof Decision.AskPeers
                 || step.decision() instanceof Decision.AskVotes
                 || step.decision() instanceof Decision.AskRecords
+                || step.decision() instanceof Decision.AskUpstream
                 || step.decision() instanceof Decision.AskSlots
                 || step.decision() instanceof Decision.Compare) {
             statusPublisher.beforeWait(seen);

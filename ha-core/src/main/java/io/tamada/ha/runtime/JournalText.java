@@ -89,6 +89,8 @@ final class JournalText {
             case Outcome.OfOrder(OrderResult.Failed(String problem)) -> "failed: " + problem;
             case Outcome.OfGuard(boolean ok) -> ok ? "done" : "failed";
             case Outcome.OfRecords answers -> "responded: " + answers.records().keySet();
+            case Outcome.OfUpstream(boolean inService) ->
+                    inService ? "in service" : "out of service";
             case Outcome.OfWalEnd wal -> wal.end() == null ? "unknown" : "it ends at " + wal.end();
             case Outcome.OfPartners partners ->
                     partners.absent().isEmpty()

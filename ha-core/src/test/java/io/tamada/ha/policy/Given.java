@@ -734,6 +734,7 @@ final class Given {
                         .slotRecord(slotRecord)
                         .refusesQueries(refusesQueries)
                         .restores(restores)
+                        .lastUpstream(lastUpstream)
                         .build(),
                 new UpgradeView(UpgradeCodec.decode(view), view.systemId(), local, orphaned, step),
                 Sites.of(view, A),
@@ -754,6 +755,8 @@ final class Given {
     boolean copied;
     final Map<MemberName, ClusterRecord> records = new HashMap<>();
     @Nullable Lsn walEnd;
+    @Nullable Upstream lastUpstream;
+    boolean upstreamInService;
     boolean refusesQueries;
     boolean restores;
     List<String> absentPartners = List.of();
@@ -903,6 +906,7 @@ final class Given {
                     new Outcome.OfOrder(orders.getOrDefault(decision.rule(), OrderResult.DONE));
             case Decision.AskPartners _ -> new Outcome.OfPartners(absentPartners);
             case Decision.AskRecords _ -> new Outcome.OfRecords(records);
+            case Decision.AskUpstream _ -> new Outcome.OfUpstream(upstreamInService);
             case Decision.ReadWalEnd _ -> new Outcome.OfWalEnd(walEnd);
             case Decision.Operate(Rule rule, var order) -> {
                 OrderResult result = orders.getOrDefault(rule, OrderResult.DONE);

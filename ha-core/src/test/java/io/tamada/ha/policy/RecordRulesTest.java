@@ -9,8 +9,10 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Revision;
+import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
@@ -20,6 +22,7 @@ import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -133,6 +136,55 @@ class RecordRulesTest {
     void a_standby_cluster_and_a_paused_one_do_not_ask() {
         stopped().standbyCluster().turn().never(Rule.ASK_RECORDS).passes(Rule.CLAIM_CLUSTER);
         stopped().paused().turn().never(Rule.ASK_RECORDS).passes(Rule.CLAIM_CLUSTER);
+    }
+
+    /// Its data names `b` as its upstream.
+    private static Given withoutRecord(boolean upstreamInService) {
+        Given standby = stopped().started(ClusterRecord.NONE);
+        standby.lastUpstream = B;
+        standby.upstreamInService = upstreamInService;
+        return standby;
+    }
+
+    @Test
+    void without_a_record_it_is_held_back_until_its_upstream_has_been_gone_for_one_ttl() {
+        Given standby = streaming(withoutRecord(true));
+        standby.later(Duration.ofHours(1)).turn().holds(Rule.LEADER_IN_OTHER_DCS);
+        standby.upstreamInService = false;
+        detached(standby).silent("b").later(ALMOST_TTL).turn().holds(Rule.LEADER_IN_OTHER_DCS);
+        standby.later(Duration.ofSeconds(1)).turn().passes(Rule.CLAIM_CLUSTER);
+    }
+
+    @Test
+    void without_a_record_it_leaves_the_succession_to_a_third_member_or_an_operator() {
+        SlotFacts slot = SlotFacts.physical(false, Lsn.of(1000));
+        var server = Given.server(1, List.of(), Map.of("b", slot, "c", slot));
+        Given standby = streaming(withoutRecord(true)).silent("b");
+        standby.postgres(
+                new LocalPostgres.Standby(
+                        server, Lsn.of(1000), Lsn.of(1000), null, false, null, B, null));
+        standby.upstreamInService = false;
+        standby.later(Duration.ofHours(1)).turn().holds(Rule.LEADER_IN_OTHER_DCS);
+        standby.failoverTo("a").turn().passes(Rule.CLAIM_CLUSTER);
+    }
+
+    @Test
+    void an_upstream_that_is_down_or_idle_in_this_dcs_is_awaited_for_one_ttl() {
+        for (Given standby :
+                List.of(
+                        withoutRecord(false),
+                        withoutRecord(true).store(v -> v.member(Given.member("b").build())))) {
+            assertThat(startsFrom(standby)).isEqualTo(Upstream.none());
+            detached(standby).later(ALMOST_TTL).turn().holds(Rule.WAIT_FOR_MEMBERS);
+            standby.later(Duration.ofSeconds(1)).turn().passes(Rule.CLAIM_CLUSTER);
+        }
+    }
+
+    @Test
+    void a_record_replaces_the_upstream() {
+        Given standby = stopped();
+        standby.lastUpstream = B;
+        standby.turn().never(Rule.ASK_UPSTREAM);
     }
 
     @Test

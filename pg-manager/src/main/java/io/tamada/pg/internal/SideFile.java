@@ -89,9 +89,9 @@ public enum SideFile {
     LAST_UPSTREAM(
             INSIDE,
             "tamada.upstream",
-            "RecordFile",
-            new Fates(COPIED, COPIED, COPIED, REMOVED),
-            "Left by release 0.6.0, and not used."),
+            "LastUpstream",
+            new Fates(COPIED, COPIED, COPIED, KEPT),
+            "A standby's upstream at the last start of its agent. It is ignored under another scope or name."),
     RESTORE_SCRIPT(
             INSIDE,
             "tamada.restore",

@@ -11,6 +11,7 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import java.nio.file.Files;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,11 @@ class DataOriginsTest extends ServerFixture {
 
     private static void startAlone(TestServer server) {
         server.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+    }
+
+    private static boolean upstreamServes(TestServer server) throws InterruptedException {
+        Upstream source = Objects.requireNonNull(afterRestart(server).lastUpstream());
+        return server.manager.isInService(source, server.soon());
     }
 
     @Test
@@ -55,6 +61,61 @@ class DataOriginsTest extends ServerFixture {
 
         assertThat(standby.data().resolve("backup_label")).doesNotExist();
         assertThat(afterRestart(standby).copied()).isTrue();
+    }
+
+    @Test
+    void theUpstreamIsKnownAfterAStartWithoutOne() throws Exception {
+        TestServer primary = server("primary");
+        TestServer standby = server("standby");
+        primary.bootstrap(standby);
+        standby.succeed(FAST);
+        assertThat(upstreamServes(standby)).isTrue();
+        startAlone(standby);
+        assertThat(upstreamServes(standby)).isTrue();
+
+        primary.succeed(FAST);
+
+        assertThat(upstreamServes(standby)).isFalse();
+    }
+
+    @Test
+    void aStandbyIsInServiceOnlyWhileItReceivesWal() throws Exception {
+        TestServer primary = server("primary");
+        TestServer relay = server("relay");
+        TestServer standby = server("standby");
+        primary.bootstrap(relay);
+        standby.cloneAndStart(relay);
+        assertThat(upstreamServes(standby)).isTrue();
+
+        relay.succeed(FAST);
+        startAlone(relay);
+
+        assertThat(upstreamServes(standby)).isFalse();
+    }
+
+    @Test
+    void theDataOfAPrimaryHasNoUpstream() throws Exception {
+        TestServer primary = server("primary");
+        TestServer standby = server("standby");
+        primary.bootstrap(standby);
+        assertThat(afterRestart(standby).lastUpstream()).isNotNull();
+
+        standby.sql("SELECT pg_promote()");
+
+        assertThat(afterRestart(standby).lastUpstream()).isNull();
+    }
+
+    @Test
+    void aCopyUnderAnotherNameHasNoUpstream() {
+        TestServer primary = server("primary");
+        TestServer standby = server("standby");
+        primary.bootstrap(standby);
+        standby.succeed(FAST);
+        assertThat(afterRestart(standby).lastUpstream()).isNotNull();
+
+        TestServer copy = server("copy", Map.of("data_dir", standby.data().toString()));
+
+        assertThat(afterRestart(copy).lastUpstream()).isNull();
     }
 
     @Test

@@ -76,6 +76,23 @@ class ElectionTest {
         awaitRows(cluster.awaitPrimary(), "1");
     }
 
+    /// As at its first start after Patroni.
+    @Test
+    void aStandbyWithoutARecordIsHeldBackByItsUpstream() throws Exception {
+        Cluster cluster = twoMembers("synchronous_mode: true");
+        Member primary = cluster.awaitPrimary();
+        Member standby = cluster.standbys().getFirst();
+        standby.stop();
+        Files.deleteIfExists(standby.data().resolve("tamada.cluster"));
+        standby.edit("namespace: /moved");
+        standby.start();
+
+        Verdicts.await(standby, ClusterHealth.State.UNAVAILABLE, "leader_in_other_dcs");
+        primary.query("INSERT INTO t VALUES (1)");
+        awaitRows(standby, "1");
+        assertThat(standby.isPrimary()).isFalse();
+    }
+
     @Test
     void itTakesOverWhenThePrimaryIsLostToo() throws Exception {
         Cluster cluster = twoMembers("synchronous_mode: true");

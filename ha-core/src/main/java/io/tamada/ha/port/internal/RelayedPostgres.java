@@ -145,6 +145,11 @@ public class RelayedPostgres implements PostgresControl {
     }
 
     @Override
+    public boolean isInService(Upstream source, Deadline by) throws InterruptedException {
+        return server.get().isInService(source, by);
+    }
+
+    @Override
     public @Nullable Lsn endOfWal(Deadline by) throws InterruptedException {
         return server.get().endOfWal(by);
     }

@@ -3,6 +3,7 @@ package io.tamada.ha.policy.questions.election;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
@@ -10,8 +11,10 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.Knowledge;
@@ -218,6 +221,49 @@ public final class RecordCheck {
         return k.answerOf(name) instanceof PeerAnswer.Silent silent
                 && silent.withoutData()
                 && k.raceLasts(k.ttl().multipliedBy(2));
+    }
+
+    // ---- without a record
+
+    /// Returns the upstream of a standby that knows of no leader, from its DCS or from its record.
+    public static Upstream.@Nullable Member upstreamToAsk(Knowledge k) {
+        boolean standby =
+                !(k.seen().postgres() instanceof LocalPostgres.Stopped stopped)
+                        || stopped.standbySignal();
+        return standby
+                        && k.memory().cluster().lastHealthy() == null
+                        && isEmpty(k.storedView())
+                        && k.seen().facts().lastUpstream() instanceof Upstream.Member source
+                ? source
+                : null;
+    }
+
+    /// Whether that server has a key in this DCS, and relays nobody's WAL. Two standbys may name
+    /// each other, and would wait for each other for ever.
+    public static boolean runsInThisElection(Knowledge k, Upstream.Member upstream) {
+        return k.storedView().members().values().stream()
+                .anyMatch(member ->
+                        (member.connUrl() + "/").startsWith(upstream.connUrl() + "/")
+                                && !"streaming".equals(member.replicationState()));
+    }
+
+    /// Whether a third member may have taken over in the other DCS. A standby keeps a slot for each
+    /// member.
+    public static boolean upstreamMayHaveSuccessor(Knowledge k) {
+        LocalPostgres.Server server = k.seen().postgres().running();
+        if (server == null) {
+            return false;
+        }
+        Set<String> elsewhere = new TreeSet<>();
+        server.slots()
+                .forEach((name, slot) -> {
+                    if (!slot.logical()) {
+                        elsewhere.add(name);
+                    }
+                });
+        elsewhere.removeAll(k.seen().settings().permanentSlots().keySet());
+        k.storedView().members().keySet().forEach(name -> elsewhere.remove(SlotNames.of(name)));
+        return elsewhere.size() > 1;
     }
 
     // ---- the disk

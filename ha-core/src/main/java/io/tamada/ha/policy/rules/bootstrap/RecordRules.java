@@ -13,6 +13,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.election.Candidates;
 import io.tamada.ha.policy.questions.election.FailoverRequests;
@@ -45,10 +46,20 @@ record RecordRules(DecisionContext d, ClusterView view) {
         return d.firstIfAny(
                 () -> applies && !writable ? askRecords() : null,
                 () -> writable && d.seen.lease() == null ? null : replaceOldConfig(),
-                () ->
-                        !applies || !leaderless || !record().contradicts(view)
-                                ? null
-                                : writable ? primary() : others());
+                () -> applies && leaderless ? lookElsewhere(writable) : null);
+    }
+
+    /// A failover is how an operator says that the other members do not matter.
+    private @Nullable Decision lookElsewhere(boolean writable) {
+        boolean contradicted = record().contradicts(view);
+        if (writable) {
+            return contradicted ? primary() : null;
+        }
+        if (FailoverRequests.dueRequest(d, view) instanceof FailoverRequest.Failover request
+                && d.me().equals(request.target())) {
+            return null;
+        }
+        return contradicted ? others() : withoutRecord();
     }
 
     private ClusterRecord record() {
@@ -96,12 +107,35 @@ record RecordRules(DecisionContext d, ClusterView view) {
         return Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE);
     }
 
-    /// A failover is how an operator says that the other members do not matter.
-    private @Nullable Decision others() {
-        if (FailoverRequests.dueRequest(d, view) instanceof FailoverRequest.Failover request
-                && d.me().equals(request.target())) {
+    /// The least that a standby remembers is the upstream that its data names. It streams from
+    /// there, and stays out of elections until that server has been out of service for one ttl.
+    private @Nullable Decision withoutRecord() {
+        Upstream.Member source = RecordCheck.upstreamToAsk(d);
+        if (source == null) {
             return null;
         }
+        if (!(d.outcome(Rule.ASK_UPSTREAM) instanceof Outcome.OfUpstream(boolean responds))) {
+            return d.said(new Decision.AskUpstream(Rule.ASK_UPSTREAM, source), source.name());
+        }
+        boolean inService = responds && !RecordCheck.runsInThisElection(d, source);
+        if (inService) {
+            d.memory.cluster = d.memory.cluster.seesLeader(d.seen);
+        }
+        Long served = d.memory.cluster.leaderSeenNanos();
+        boolean gone =
+                served == null
+                        ? d.hasLasted(d.memory.agent.dcsSinceNanos(), d.ttl())
+                        : d.hasElapsed(served, d.ttl()) && !RecordCheck.upstreamMayHaveSuccessor(d);
+        if (gone) {
+            return null;
+        }
+        Rule wait = served == null ? Rule.WAIT_FOR_MEMBERS : Rule.LEADER_IN_OTHER_DCS;
+        return d.first(
+                () -> inService ? streamFrom(source) : start(Upstream.none()),
+                () -> d.holdFor(SOON, wait, source.name()));
+    }
+
+    private @Nullable Decision others() {
         Decision question = d.askMissing(Rule.ASK_MEMBERS, Candidates.remembered(d).values());
         if (question != null) {
             return question;
@@ -141,13 +175,16 @@ record RecordRules(DecisionContext d, ClusterView view) {
                 : null;
     }
 
-    /// Commits may wait for this standby. A diverged one could confirm commits that it lacks.
     private @Nullable Decision streamFrom(MemberName leader) {
         ClusterRecord.Address address = record().members().get(leader);
         if (address == null || address.connUrl() == null || d.seen.hasPrimaryData()) {
             return start(Upstream.none());
         }
-        Upstream source = new Upstream.Member(leader, address.connUrl());
+        return streamFrom(new Upstream.Member(leader, address.connUrl()));
+    }
+
+    /// Commits may wait for this standby. A diverged one could confirm commits that it lacks.
+    private @Nullable Decision streamFrom(Upstream source) {
         Upstream present =
                 switch (d.seen.postgres()) {
                     case LocalPostgres.Standby standby -> standby.upstream();

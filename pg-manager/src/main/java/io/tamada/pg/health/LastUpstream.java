@@ -1,0 +1,157 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.ha.time.Deadline;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.SourceHistory;
+import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.SourceCheck;
+import io.tamada.pg.sql.ConnInfo;
+import io.tamada.pg.sql.RemoteSession;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The server that this member's standby streamed from before the agent started. With an empty DCS
+/// and no record of the cluster, it is the only trace of the primary.
+///
+/// A start without a leader erases `primary_conninfo`, so its address is kept in a file of three
+/// lines: the scope, the member's name and the address. A copy that runs under another scope or
+/// name was made on purpose, and has no such upstream.
+public final class LastUpstream {
+
+    private static final System.Logger LOG = System.getLogger(LastUpstream.class.getName());
+
+    private final Supplier<ServerSettings> settings;
+    private final DataDirectory data;
+    private final ConfigFiles files;
+    private final ControlFile control;
+    private final Logins logins;
+    private final SourceCheck sources;
+    private boolean read;
+    private volatile @Nullable Upstream upstream;
+
+    /// @param settings returns the current settings
+    public LastUpstream(
+            Supplier<ServerSettings> settings,
+            DataDirectory data,
+            ConfigFiles files,
+            ControlFile control,
+            Logins logins,
+            SourceCheck sources) {
+        this.settings = settings;
+        this.data = data;
+        this.files = files;
+        this.control = control;
+        this.logins = logins;
+        this.sources = sources;
+    }
+
+    public @Nullable Upstream current() {
+        return upstream;
+    }
+
+    /// Reads the data directory when it first has data, before the agent writes its configuration.
+    public void readOnce() {
+        if (read || !data.hasData()) {
+            return;
+        }
+        read = true;
+        Path file = SideFile.LAST_UPSTREAM.of(data.root());
+        List<String> lines = configured();
+        try {
+            if (!lines.isEmpty()) {
+                DurableFiles.write(
+                        file,
+                        String.join("\n", lines) + "\n",
+                        DurableFiles.permissionsIn(data.root()));
+            } else if (!data.hasStandbySignal()) {
+                // It has been promoted since, or is a backup that begins a new cluster.
+                Files.deleteIfExists(file);
+            } else if (Files.exists(file)) {
+                lines = Files.readAllLines(file);
+            }
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.WARNING, "Could not use {0}: {1}", file, e.toString());
+        }
+        boolean own =
+                lines.size() == 3
+                        && lines.get(0).equals(settings.get().scope)
+                        && lines.get(1).equals(settings.get().name.value())
+                        && ServerAddress.ofUrl(url(lines.get(2))) != null;
+        upstream = own ? new Upstream.Member(MemberName.of(lines.get(2)), url(lines.get(2))) : null;
+    }
+
+    private static String url(String address) {
+        return "postgres://" + address;
+    }
+
+    /// Returns the lines for the upstream that this agent or Patroni has configured; empty for
+    /// none.
+    private List<String> configured() {
+        String conninfo =
+                Objects.requireNonNullElse(
+                        files.writtenByAnyAgent("primary_conninfo"),
+                        files.recoverySetting("primary_conninfo"));
+        String scope = files.writtenByAnyAgent("cluster_name");
+        String name = ConnInfo.value(conninfo, "application_name");
+        String host = ConnInfo.value(conninfo, "host");
+        String port = ConnInfo.value(conninfo, "port");
+        return scope == null
+                        || name == null
+                        || host == null
+                        || port == null
+                        || !data.hasStandbySignal()
+                ? List.of()
+                : List.of(scope, name, new ServerAddress(host, port).urlForm());
+    }
+
+    /// See [io.tamada.ha.port.PostgresControl#isInService].
+    public boolean isInService(Upstream source, Deadline by) throws InterruptedException {
+        ServerAddress address = RecoverySettings.address(source, settings.get());
+        if (address == null) {
+            return false;
+        }
+        Sql.Target target = logins.replication(address).withTimeout(by.remaining());
+        try (RemoteSession session = logins.open(target)) {
+            ControlData own = control.ifKnown(by.remaining());
+            return (own == null
+                            || own.systemId()
+                                    .value()
+                                    .equals(SourceHistory.Identity.of(session).systemId()))
+                    && (sources.refusal(address, session) == null || receivesWal(address, by));
+        } catch (SQLException e) {
+            // A server without an access rule for this host does not have it as a member. One that
+            // is full, is starting or wants another password may well be the primary.
+            return !Sql.isUnanswered(e)
+                    && !(e.getCause() instanceof UnknownHostException)
+                    && !"28000".equals(e.getSQLState());
+        }
+    }
+
+    /// Only a role that may run SQL can tell, and Patroni needs no such login between standbys.
+    private boolean receivesWal(ServerAddress address, Deadline by) {
+        Sql.Target target = logins.asRewind(address).withTimeout(by.remaining());
+        try (RemoteSession session = logins.open(target)) {
+            return !"0".equals(session.one("SELECT count(*) FROM pg_stat_wal_receiver"));
+        } catch (SQLException e) {
+            return true;
+        }
+    }
+}
