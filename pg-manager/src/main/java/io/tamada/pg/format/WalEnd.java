@@ -99,7 +99,11 @@ public final class WalEnd {
     }
 
     /// The rest of a page in a recycled file holds valid records from at least one segment earlier.
+    /// The first record that `initdb` writes has no link.
     private boolean follows(long link, long previous, long start) {
+        if (link == 0 && start == segmentSize + LONG_PAGE_HEADER) {
+            return true;
+        }
         return previous >= 0 ? link == previous : link < start && link > start - segmentSize;
     }
 
