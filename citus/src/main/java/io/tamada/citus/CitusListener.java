@@ -47,7 +47,7 @@ final class CitusListener implements ServerListener {
             hooks.beforePromotion();
         }
         return new TaskListener() {
-            /// Not earlier: the preceding checkpoint may take long, and a restart may be refused.
+            // Not earlier: the preceding checkpoint may take long, and a restart may be refused.
             @Override
             public void beforeStop(TaskProgress progress) throws InterruptedException {
                 if (pauses) {

@@ -43,6 +43,8 @@ public abstract class ServerFixture {
         return all;
     }
 
+    protected ServerFixture() {}
+
     /// Settings that choose PostgreSQL's version; that of the PATH without any.
     protected Map<String, ?> version() {
         return Map.of();

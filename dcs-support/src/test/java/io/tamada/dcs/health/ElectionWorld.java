@@ -1,5 +1,6 @@
 package io.tamada.dcs.health;
 
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
@@ -224,6 +225,10 @@ record ElectionWorld(
         while (true) {
             Step step = new HaPolicy().decide(observe(me, settings, view, memory, evidence, now));
             memory = step.memory();
+            if (step.decision() instanceof Decision.AskRecords(Rule asking, var asked)) {
+                evidence = evidence.with(asking, new Outcome.OfRecords(records(asked, view)));
+                continue;
+            }
             if (!(step.decision() instanceof Decision.AskPeers(Rule rule, var peers))) {
                 return step;
             }
@@ -243,6 +248,14 @@ record ElectionWorld(
                                                                                                     "lost"))
                                                                             .answer())));
         }
+    }
+
+    /// Every survivor has seen the same DCS.
+    private Map<MemberName, ClusterRecord> records(Set<Peer> asked, ClusterView view) {
+        return asked.stream()
+                .map(Peer::name)
+                .filter(reports()::containsKey)
+                .collect(Collectors.toMap(name -> name, _ -> ClusterRecord.of(view)));
     }
 
     private Observation observe(
