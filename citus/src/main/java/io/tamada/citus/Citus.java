@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each Citus group is a separate HA cluster with its own leader. This class sets up Citus in the
 /// database of a new group and notifies the coordinator when the group's primary changes. On the
-/// coordinator's primary it maintains `pg_dist_node`. The HA engine is unaware of Citus: [#over]
-/// wraps its access to PostgreSQL.
+/// coordinator's primary it maintains `pg_dist_node`. The HA engine is unaware of Citus:
+/// [#listener] follows what it does to PostgreSQL.
 public final class Citus implements AutoCloseable {
 
     /// Opens superuser connections to the member's own server.
@@ -115,8 +115,8 @@ public final class Citus implements AutoCloseable {
     }
 
     /// Describes each group whose rows in `pg_dist_node` could not be corrected for 30 s, with the
-    /// last error. Empty except on the coordinator's primary. The control from [#over] reports them
-    /// as alarms.
+    /// last error. Empty except on the coordinator's primary. The [#listener] reports them as
+    /// alarms.
     public List<String> problems() {
         return currentProblems().stream().map(Problem::message).toList();
     }

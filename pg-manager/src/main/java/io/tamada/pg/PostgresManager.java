@@ -219,7 +219,8 @@ public final class PostgresManager implements PostgresControl {
         parts.divergedWal.update(parts.dataProbe.facts().lineage());
     }
 
-    /// Returns [DataFacts#location] as it is now. Unlike [#facts], it needs no earlier probe.
+    /// Returns [io.tamada.ha.model.DataFacts#location] as it is now. Unlike [#facts], it needs no
+    /// earlier probe.
     public Set<String> location() {
         return parts.store.location();
     }

@@ -1,6 +1,5 @@
 package io.tamada.dcs.health;
 
-import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
@@ -22,6 +21,7 @@ import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.HaPolicy;

@@ -11,7 +11,7 @@ import io.tamada.ha.policy.Step;
 import org.jspecify.annotations.Nullable;
 
 /// The one source from which events, callbacks and the pooler learn whether this member leads. It
-/// follows the [WriteAuthority].
+/// follows the `WriteAuthority`.
 ///
 /// The end of an HA cycle is too late for a loss, because the cycle may be waiting for the DCS. A
 /// loss is therefore announced before the lease is released, and by the lease renewer before it

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The fields of a member key that Patroni's model lacks, and their JSON form. [MemberStatus]
+/// The fields of a member key that Patroni's model lacks, and their JSON form. `MemberStatus`
 /// describes those that it offers too. A field with an invalid value is read as absent.
 ///
-/// @param obstacles the codes of its [PromotionObstacle]s, to which a later release may add
+/// @param obstacles the codes of its promotion obstacles, to which a later release may add
 /// @param restores whether it is set to restore the cluster, which does not exist yet
 /// @param unknown the fields that this release does not know
 public record MemberExtras(

@@ -28,7 +28,7 @@ public final class Pause {
                     Rule.CRASH_RECOVERY_TOO_SLOW,
                     Rule.COPY_STALLED);
 
-    /// Permitted while the agent [owes][StartState#owed] a start.
+    /// Permitted while the agent owes a start.
     private static final Set<Rule> UNTIL_STARTED =
             EnumSet.of(
                     Rule.RECOVER_IN_SINGLE_USER_MODE,
