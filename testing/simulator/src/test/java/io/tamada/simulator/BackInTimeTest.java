@@ -130,9 +130,10 @@ class BackInTimeTest {
                     s -> {
                         s.happens(new Fault.SnapshotDisk("a"));
                         s.passTtls(1);
+                        s.happensFor(Duration.ofSeconds(secondsOff), new Fault.RollBackDisk("a"));
+                        // Late enough for a crash recovery to end first.
                         s.happensFor(
-                                Duration.ofSeconds(secondsOff),
-                                new Fault.RollBackDisk("a"),
+                                Duration.ofSeconds(Math.max(secondsOff, Scenario.TTL) + 10),
                                 off("b"),
                                 off("c"));
                         s.passTtls(5);

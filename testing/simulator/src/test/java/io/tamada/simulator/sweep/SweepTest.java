@@ -28,7 +28,11 @@ class SweepTest {
                     "(?m)^[^#\\n]*?\\b(profile|ttl|synchronous_\\w+|failsafe_mode|check_timeline|maximum_lag_\\w+): (\\w+)");
 
     private static Stream<Trial.Result> run(Variant variant, String only) {
-        Sweep sweep = new Sweep(variant, Pattern.compile(only), 1, 1);
+        return run(variant, only, 1);
+    }
+
+    private static Stream<Trial.Result> run(Variant variant, String only, long seed) {
+        Sweep sweep = new Sweep(variant, Pattern.compile(only), 1, seed);
         return sweep.courses().stream()
                 .flatMap(course -> sweep.trials(course).stream())
                 .map(trial -> trial.run(variant, Story.untold()));
@@ -61,16 +65,16 @@ class SweepTest {
                 });
     }
 
+    /// The seed decides whether the event has these steps.
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "reports/priority/150ms/primary-agent-crashes/none-frozen/step-(19|2.)/c/",
-                "three-members/priority-strict/150ms/primary-agent-crashes/none-frozen/step-3./c/",
-                "local-commits/quorum-strict/150ms/clone/none-frozen/step-./a/"
-            })
+    @CsvSource({
+        "reports/priority/150ms/primary-agent-crashes/none-frozen/step-(19|2.)/c/, 1",
+        "three-members/priority-strict/150ms/primary-agent-crashes/none-frozen/step-3./c/, 6",
+        "local-commits/quorum-strict/150ms/clone/none-frozen/step-./a/, 1"
+    })
     @Tag("slow")
-    void dataThatAnElectionNeedsIsNeitherRewoundNorReplaced(String only) {
-        assertThat(run(Variant.PRODUCTION, only))
+    void dataThatAnElectionNeedsIsNeitherRewoundNorReplaced(String only, long seed) {
+        assertThat(run(Variant.PRODUCTION, only, seed))
                 .isNotEmpty()
                 .allSatisfy(result ->
                         assertThat(result.violation()).as(result.trial().name()).isNull());
