@@ -27,7 +27,7 @@ public record KeyVersions(String current, List<String> replaced) {
     }
 
     /// Another DCS has the same revisions for other values. Few bits suffice to tell them apart,
-    /// and reveal no secret that the value may hold.
+    /// and the value may hold secrets.
     private static String digest(int hash) {
         return "#" + Integer.toHexString((hash ^ (hash >>> 16)) & 0xffff);
     }
