@@ -142,6 +142,10 @@ class ConsumerSlotsTest {
         primary.start();
 
         awaitAlarm(primary, "logical_slot_lost");
+        Eventually.await(
+                "the leader has restored the configuration",
+                Cluster.TIMEOUT,
+                () -> primary.rest().get("/config").statusCode() == 200);
         cluster.configure(Map.of("slots", Map.of("later", Map.of("type", "physical"))));
         awaitSlots(primary, "later");
     }
