@@ -62,7 +62,10 @@ class WhyAfterRestartTest {
         Eventually.await(
                 "why explains the drop",
                 Cluster.TIMEOUT,
-                () -> why(cluster).contains("[drop_slot]") && why(cluster).contains(DROPPED));
+                () ->
+                        cluster.control("", "why", "--member", primary.name())
+                                .out()
+                                .contains("[drop_slot] " + DROPPED));
     }
 
     private static String awaitWhy(Cluster cluster, Member leader, String reason) throws Exception {
