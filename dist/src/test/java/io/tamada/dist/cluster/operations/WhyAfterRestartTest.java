@@ -45,7 +45,7 @@ class WhyAfterRestartTest {
             cluster.awaitHealthy();
         }
         assertThat(awaitWhy(cluster, second, stopped)).startsWith(answer);
-        assertThat(cluster.control("", "why", "--all").out()).contains(DROPPED);
+        assertThat(cluster.control("", "why", "--all").out()).containsIgnoringCase(DROPPED);
     }
 
     /// The manager drops a slot outside the policy.

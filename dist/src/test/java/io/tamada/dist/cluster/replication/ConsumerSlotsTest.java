@@ -145,7 +145,7 @@ class ConsumerSlotsTest {
         Eventually.await(
                 "the leader has restored the configuration",
                 Cluster.TIMEOUT,
-                () -> primary.rest().get("/config").statusCode() == 200);
+                () -> cluster.control("", "show-config").out().contains("feed"));
         cluster.configure(Map.of("slots", Map.of("later", Map.of("type", "physical"))));
         awaitSlots(primary, "later");
     }
