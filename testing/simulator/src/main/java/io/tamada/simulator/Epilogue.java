@@ -359,11 +359,17 @@ final class Epilogue {
                         .toList();
         stopped.forEach(name -> begin(new Fault.PowerOff(name), SECOND, dark + 2 * ttl));
         pass(dark);
+        if (stopped.isEmpty()) {
+            // A power loss may cost asynchronous commits with any DCS, so the standbys get all WAL.
+            clients.pauseBetweenWrites(10 * ttl);
+            pass(ttl);
+        }
         members.stream()
                 .filter(name -> !stopped.contains(name))
                 .forEach(name ->
                         begin(new Fault.PowerOff(name), 0, 2 * ttl + random().nextLong(ttl / 2)));
         begin(new Fault.RestoreStore(), SECOND / 2, 0);
+        clients.pauseBetweenWrites(pause);
         pass(5 * ttl);
     }
 
