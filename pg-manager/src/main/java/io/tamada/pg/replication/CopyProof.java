@@ -51,8 +51,8 @@ public record CopyProof(
         return new CopyProof(timeline, leader, null, others);
     }
 
-    /// Returns the proof after a leader's answer. It starts anew with another leader, and forgets
-    /// the horizon while there is no feedback.
+    /// Returns the proof after a leader's answer. It restarts with another leader, and forgets the
+    /// horizon while there is no feedback.
     ///
     /// @param kept the `catalog_xmin` that the leader retains for this standby; null until feedback
     ///   has arrived

@@ -56,7 +56,7 @@ record ConsolePage(WebDriver browser) {
                         + Json.compact(localTime));
     }
 
-    /// Waits until the page has asked for the cluster's state twice more, and so has shown it anew.
+    /// Waits until the page has asked for the cluster's state twice more, and so has redrawn it.
     void awaitRefresh() throws IOException {
         browser.run("performance.clearResourceTimings()");
         Eventually.await(

@@ -66,7 +66,7 @@ public record ClusterState(
                 asked);
     }
 
-    /// Without `/initialize`, a cluster begins anew with a bootstrap, or with a primary's data that
+    /// Without `/initialize`, a new cluster begins with a bootstrap, or with a primary's data that
     /// an operator has promoted or copied to another address. Each may keep the system identifier.
     private ClusterRecord ofThisCluster(Observed seen, ClusterView view) {
         if (view.systemId() != null) {
@@ -81,9 +81,9 @@ public record ClusterState(
                         && !seen.name().equals(record.leader());
         boolean copied = own != null && !own.apiUrl().equals(seen.me().apiUrl());
         boolean primary = postgres instanceof LocalPostgres.Primary || seen.hasPrimaryData();
-        boolean anew =
+        boolean newCluster =
                 postgres instanceof LocalPostgres.NoData || (primary && (promoted || copied));
-        ClusterRecord kept = anew ? ClusterRecord.NONE : record;
+        ClusterRecord kept = newCluster ? ClusterRecord.NONE : record;
         SystemId data = postgres.systemId();
         return data == null ? kept : kept.about(data);
     }
