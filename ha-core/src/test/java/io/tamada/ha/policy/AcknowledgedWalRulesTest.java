@@ -9,11 +9,14 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.ClusterRecord;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// An election refuses a candidate only for WAL that may hold acknowledged commits.
 class AcknowledgedWalRulesTest {
@@ -111,6 +114,31 @@ class AcknowledgedWalRulesTest {
         Given a = acknowledged(race(1200), 1100).failoverTo("a");
         a.turn().ends(Rule.PROMOTE);
         assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(1000));
+    }
+
+    /// The winner ends at 1000. A position on a page boundary allows lag.
+    @ParameterizedTest
+    @CsvSource({
+        "operator, 1100, 1000",
+        "operator, 8192, 1000",
+        "operator, 900, 900",
+        "election, 8192, 8192",
+        "election without a sync key, 1100, 1000",
+        "own lease, 1100, 1100",
+        "own lease and a request for another, 1100, 1100"
+    })
+    void the_acknowledged_position_is_lowered_only_for_an_accepted_loss(
+            String how, long before, long after) {
+        Given a = acknowledged(race(9000), before);
+        switch (how) {
+            case "operator" -> a.failoverTo("a");
+            case "election without a sync key" -> a.store(v -> v.sync(SyncState.EMPTY));
+            case "own lease" -> a.iLead();
+            case "own lease and a request for another" -> a.iLead().failoverTo("c");
+            default -> {}
+        }
+        a.turn().ends(Rule.PROMOTE);
+        assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(after));
     }
 
     private static Map<Timeline, Lsn> losslessEndsAfter(Given winner) {

@@ -2,14 +2,17 @@ package io.tamada.ha.policy.rules.leader;
 
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.election.FailoverRequests;
 import io.tamada.ha.policy.questions.election.LosslessEnds;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.rules.DecisionContext;
@@ -54,12 +57,19 @@ public final class TimelineRules {
                         .withLosslessEnds(
                                 LosslessEnds.withPromotion(d, view, own, standby.position()));
         Lsn acknowledged = status.acknowledged();
-        if (acknowledged != null && acknowledged.isAfter(standby.position())) {
-            // An operator has accepted this loss, which must not exclude this member from the next
-            // election.
+        if (acknowledged != null
+                && acknowledged.isAfter(standby.position())
+                && acceptsLoss(d, view)) {
+            // The loss must not exclude this member from the next election.
             status = status.withAcknowledged(standby.position());
         }
         return d.overwrite(Rule.RESERVE_TIMELINE, new DcsEntry.Status(status), next);
+    }
+
+    /// Whether an operator has chosen this member, or elections ignore the acknowledged position.
+    private static boolean acceptsLoss(DecisionContext d, ClusterView view) {
+        return new FailoverRequest.Failover(d.me()).equals(FailoverRequests.dueRequest(d, view))
+                || !Eligibility.of(view, d.seen.settings()).isSynchronous();
     }
 
     /// Gives back a number that no server was asked to use, before the lease is released. The next
