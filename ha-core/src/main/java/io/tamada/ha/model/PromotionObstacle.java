@@ -17,7 +17,7 @@ public enum PromotionObstacle {
     BACKOFF,
     /// The member cannot reach the DCS. The others wait for it for a while, and count its vote.
     DCS_UNREACHABLE,
-    /// The data is a copy that may lack commits which this member has confirmed.
+    /// The data may lack commits that this member has confirmed: it is a copy, or its WAL has a gap.
     NOT_CAUGHT_UP;
 
     /// Returns the obstacle as a clause about the member.
@@ -30,7 +30,7 @@ public enum PromotionObstacle {
             case BACKOFF -> "its last promotion failed";
             case DCS_UNREACHABLE -> "it cannot reach the DCS";
             case NOT_CAUGHT_UP ->
-                    "its data was replaced with a copy that has not caught up with a leader";
+                    "its data is a copy or has a gap in its WAL, and has not caught up with a leader";
         };
     }
 

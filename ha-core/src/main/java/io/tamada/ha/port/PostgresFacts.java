@@ -31,6 +31,7 @@ public final class PostgresFacts {
     private final @Nullable WalShortage walShortage;
     private final @Nullable SlotRecord slotRecord;
     private final boolean refusesQueries;
+    private final boolean walGap;
     private final boolean restores;
 
     private PostgresFacts(Builder b) {
@@ -50,6 +51,7 @@ public final class PostgresFacts {
         walShortage = b.walShortage;
         slotRecord = b.slotRecord;
         refusesQueries = b.refusesQueries;
+        walGap = b.walGap;
         restores = b.restores;
     }
 
@@ -77,6 +79,7 @@ public final class PostgresFacts {
                 .walShortage(walShortage)
                 .slotRecord(slotRecord)
                 .refusesQueries(refusesQueries)
+                .walGap(walGap)
                 .restores(restores);
     }
 
@@ -172,6 +175,11 @@ public final class PostgresFacts {
         return refusesQueries;
     }
 
+    /// Whether the standby lacks WAL before a position that it has confirmed.
+    public boolean walGap() {
+        return walGap;
+    }
+
     /// Whether a bootstrap by this member would bring back existing data, instead of creating an
     /// empty cluster. The other members then leave the bootstrap to it.
     public boolean restores() {
@@ -196,6 +204,7 @@ public final class PostgresFacts {
                 walShortage,
                 slotRecord,
                 refusesQueries,
+                walGap,
                 restores);
     }
 
@@ -232,6 +241,7 @@ public final class PostgresFacts {
         private @Nullable WalShortage walShortage;
         private @Nullable SlotRecord slotRecord;
         private boolean refusesQueries;
+        private boolean walGap;
         private boolean restores;
 
         private Builder() {}
@@ -313,6 +323,11 @@ public final class PostgresFacts {
 
         public Builder refusesQueries(boolean value) {
             refusesQueries = value;
+            return this;
+        }
+
+        public Builder walGap(boolean value) {
+            walGap = value;
             return this;
         }
 

@@ -44,6 +44,14 @@ class CopiedDataRulesTest {
     }
 
     @Test
+    void so_is_a_standby_with_a_gap_in_its_wal() {
+        Given standby = given().config("synchronous_mode", "quorum").sync("b", "a", 0);
+        standby.walGap = true;
+        standby.nobodyLeads().turn().holds(Rule.NOT_THE_HEALTHIEST).because("a gap in its WAL");
+        standby.failoverTo("a").turn().ends(Rule.PROMOTE);
+    }
+
+    @Test
     void it_has_no_vote() {
         given().config("synchronous_mode", "quorum")
                 .sync("b", "ac", 1)

@@ -730,6 +730,7 @@ final class Given {
                         .recoveryConflict(recoveryConflict)
                         .hostFault(hostFault)
                         .copied(copied)
+                        .walGap(walGap)
                         .redo(redo)
                         .walShortage(walShortage)
                         .slotRecord(slotRecord)
@@ -755,6 +756,7 @@ final class Given {
     boolean recoveryConflict;
     Duration watchdogMargin = Duration.ZERO;
     boolean copied;
+    boolean walGap;
     final Map<MemberName, ClusterRecord> records = new HashMap<>();
     @Nullable Lsn walEnd;
     @Nullable Upstream lastUpstream;

@@ -44,6 +44,7 @@ public final class Probes {
 
     private volatile boolean isPrimary;
     private volatile boolean refusesQueries;
+    private volatile boolean walGap;
     private volatile @Nullable Lsn redo;
     private volatile @Nullable WalShortage walShortage;
 
@@ -82,6 +83,7 @@ public final class Probes {
         refusesQueries = byFiles != null;
         LocalPostgres seen = target.checked(byFiles == null ? asked : byFiles);
         isPrimary = seen instanceof LocalPostgres.Primary;
+        walGap = target.hasGap(seen);
         if (answers.takeReload()) {
             health.reloaded();
             readBack.reloaded();
@@ -129,6 +131,7 @@ public final class Probes {
                 .slotsAhead(answers.slotsAhead())
                 .recoveryConflict(answers.hasRecoveryConflict())
                 .redo(redo)
+                .walGap(walGap)
                 .walShortage(walShortage)
                 .refusesQueries(refusesQueries);
     }

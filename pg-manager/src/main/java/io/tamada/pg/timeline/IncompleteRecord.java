@@ -7,7 +7,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.data.StagedSegment;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.WalEnd;
+import io.tamada.pg.format.WalFiles;
 import io.tamada.pg.format.WalSegment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Recovery keeps waiting for the rest of that record, also on the new timeline and after a
 /// restart. If the rest belongs in a later segment, the standby asks its upstream for that segment,
 /// and not for the one with the fork point. It is refused until the new primary has written that
-/// far, and then it panics. With the new timeline's first segment, it never sees the record.
+/// far, and then it panics, after it has confirmed what it received. With the new timeline's first
+/// segment, it never sees the record.
 final class IncompleteRecord {
     private static final System.Logger LOG = System.getLogger(IncompleteRecord.class.getName());
 
@@ -29,6 +30,9 @@ final class IncompleteRecord {
 
     private final DataDirectory data;
     private final ControlFile control;
+
+    /// The latest timeline whose start the replay has left behind.
+    private volatile int settled = 1;
 
     /// @param last the standby's segment in which the record begins
     /// @param first the same segment on the next timeline
@@ -73,6 +77,60 @@ final class IncompleteRecord {
         }
     }
 
+    /// Whether a standby has received WAL after such a record, but not all WAL before that. It has
+    /// then confirmed commits that it lacks.
+    boolean hasLeftGap(int own, Lsn replayed) {
+        try {
+            int newest = new HistoryFiles(data).newest(own);
+            for (int timeline = Math.max(own, settled + 1); timeline <= newest; timeline++) {
+                if (hasGap(Timeline.of(timeline), replayed)) {
+                    return true;
+                }
+            }
+        } catch (IOException _) {
+            // The next probe reads the files again.
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
+    }
+
+    private boolean hasGap(Timeline timeline, Lsn replayed)
+            throws IOException, InterruptedException {
+        TimelineHistory history =
+                new HistoryFiles(data).isReal(timeline.value())
+                        ? data.effectiveHistory(timeline)
+                        : null;
+        ControlFile.Read layout =
+                history == null || history.isEmpty() ? null : control.recent(CONTROL_WAIT);
+        if (history == null || layout == null) {
+            return false;
+        }
+        TimelineHistory.Switch fork = history.last();
+        Lsn from = Lsn.max(fork.at(), replayed);
+        WalSegment parent = WalSegment.containing(fork.parent(), from, layout.segmentSize());
+        WalSegment child = WalSegment.containing(timeline, from, layout.segmentSize());
+        if (replayed.isAfter(fork.at()) && !isFull(parent, layout)) {
+            settled = timeline.value();
+        }
+        // The record can span many segments, and the standby has asked for the one after them.
+        for (; isFull(parent, layout); parent = parent.next(), child = child.next()) {
+            if (!isFull(child, layout) && child.next().isBegunIn(data.walDirectory())) {
+                return endsAt(fork.parent(), fork.at(), layout);
+            }
+        }
+        return false;
+    }
+
+    private boolean isFull(WalSegment segment, ControlFile.Read layout) throws IOException {
+        Path wal = data.walDirectory();
+        return segment.isBegunIn(wal) && segment.hasPageIn(wal, segment.size() - layout.pageSize());
+    }
+
+    private boolean endsAt(Timeline timeline, Lsn at, ControlFile.Read layout) throws IOException {
+        return at.equals(new WalFiles(data, layout).end(timeline, at));
+    }
+
     private @Nullable Fork find(int own, int later) throws IOException, InterruptedException {
         TimelineHistory history =
                 later > own && new HistoryFiles(data).isReal(later)
@@ -94,13 +152,10 @@ final class IncompleteRecord {
         Timeline next = forks.size() > 1 ? forks.get(1).parent() : Timeline.of(later);
         WalSegment last = WalSegment.containing(Timeline.of(own), at, size);
         WalSegment first = WalSegment.containing(next, at, size);
-        if (Files.exists(wal.resolve(first.name()))
-                || !last.isBegunIn(wal)
-                || !last.hasPageIn(wal, size - layout.pageSize())) {
+        if (Files.exists(wal.resolve(first.name())) || !isFull(last, layout)) {
             return null;
         }
         // A complete record after the fork point may have changed the data, and must be replayed.
-        Lsn end = new WalEnd(wal, last.timeline(), size, layout.pageSize()).after(at);
-        return at.equals(end) ? new Fork(at, last, first) : null;
+        return endsAt(last.timeline(), at, layout) ? new Fork(at, last, first) : null;
     }
 }

@@ -254,6 +254,13 @@ public final class TargetTimeline {
         };
     }
 
+    /// Whether a standby lacks WAL before a position that it has confirmed.
+    public boolean hasGap(LocalPostgres seen) {
+        return seen instanceof LocalPostgres.Standby standby
+                && seen.timeline() instanceof Timeline own
+                && incomplete.hasLeftGap(own.value(), standby.replayed());
+    }
+
     /// Whether the last probe found a standby that follows the cluster only after a restart.
     public boolean needsRestart() {
         return outdated;

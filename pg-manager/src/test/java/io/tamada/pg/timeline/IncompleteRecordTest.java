@@ -3,6 +3,7 @@ package io.tamada.pg.timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.IncompleteWal;
 import io.tamada.pg.ServerFixture;
@@ -33,6 +34,15 @@ class IncompleteRecordTest extends ServerFixture {
         server.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
     }
 
+    private static boolean isOnHistory(TestServer standby, TestServer leader) {
+        try {
+            return standby.manager.divergenceFrom(leader.upstream(), standby.soon())
+                    instanceof Divergence.None;
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"10", "18"})
@@ -52,6 +62,38 @@ class IncompleteRecordTest extends ServerFixture {
             IncompleteWal.join(server, two);
             assertThat(server.sql("SELECT i FROM public.t")).isEqualTo("1");
         }
+    }
+
+    @Test
+    void aStandbyThatHasConfirmedWalAfterTheRecordReportsTheGapUntilItIsFilled() throws Exception {
+        TestServer one = server("one", Map.of());
+        TestServer two = server("two", Map.of());
+        TestServer three = server("three", Map.of());
+        one.bootstrap(two, three);
+        IncompleteWal.crash(one, two, three);
+        promote(two);
+        two.sql("SELECT pg_create_physical_replication_slot('three', true)");
+        two.sql("CREATE TABLE public.t AS SELECT 1 AS i");
+        two.sql("SELECT pg_logical_emit_message(true, '', repeat('x', 16 << 20))");
+        PostgresTask alone =
+                new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE);
+        three.succeed(alone);
+        three.standby();
+        assertThat(three.manager.facts().walGap()).isFalse();
+
+        three.follow(two.upstream());
+        three.stopped();
+        two.succeed(FAST);
+        three.succeed(alone);
+        three.standby();
+        assertThat(three.sql("SELECT to_regclass('public.t') IS NULL")).isEqualTo("t");
+        assertThat(three.manager.facts().walGap()).isTrue();
+
+        two.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+        three.await("a comparison", _ -> isOnHistory(three, two));
+        three.follow(two.upstream());
+        three.await("no gap", _ -> !three.manager.facts().walGap());
+        three.await("the table", _ -> "f".equals(three.sql("SELECT to_regclass('public.t') IS NULL")));
     }
 
     @Test

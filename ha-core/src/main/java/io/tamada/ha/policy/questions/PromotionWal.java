@@ -21,6 +21,7 @@ public final class PromotionWal {
         if (!(seen.postgres() instanceof LocalPostgres.Standby standby)
                 || standby.upstream() instanceof Upstream.Remote
                 || seen.facts().copied()
+                || seen.facts().walGap()
                 || published.equals(Lsn.ZERO)) {
             return ArchiveNeed.UNKNOWN;
         }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A confirmation belongs to the data that gave it, but `/sync` has only names. Strict mode keeps
 /// its last standby there even while that standby is restored from a backup. Such a copy is not
-/// promoted and has no vote until it has all WAL that the leader had when the copy connected.
+/// promoted and has no vote until it has all WAL that the leader had when the copy connected. The
+/// same holds for a standby with a gap in its WAL, until that is filled.
 public final class CopiedData {
 
     private CopiedData() {}
@@ -18,7 +19,7 @@ public final class CopiedData {
     /// Whether `/sync` may count on this member for commits that its data lacks. A member outside
     /// `/sync` is added only after it has caught up.
     public static boolean isBehind(Observation seen) {
-        if (!seen.facts().copied()
+        if (!(seen.facts().copied() || seen.facts().walGap())
                 || seen.postgres() instanceof LocalPostgres.Primary
                 || seen.settings().isStandbyCluster()) {
             return false;
@@ -28,7 +29,8 @@ public final class CopiedData {
             return false;
         }
         Lsn target = target(seen);
-        return target == null
+        return seen.facts().walGap()
+                || target == null
                 || !(seen.postgres() instanceof LocalPostgres.Standby own)
                 || own.position().isBefore(target);
     }
