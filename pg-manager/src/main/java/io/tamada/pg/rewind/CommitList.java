@@ -38,17 +38,20 @@ final class CommitList implements AutoCloseable {
     }
 
     /// Ends the list, and writes it with a heading.
-    synchronized void copyTo(Path file) throws IOException {
+    ///
+    /// @param gap why some WAL could not be read; null if all was
+    synchronized void copyTo(Path file, @Nullable String gap) throws IOException {
         end();
+        String lack = failure != null ? Errors.text(failure) : gap;
         try (OutputStream out = Files.newOutputStream(file)) {
             out.write(HEADING.getBytes(StandardCharsets.UTF_8));
             if (lines != null && scratch != null) {
                 Files.copy(scratch.path().resolve(NAME), out);
             }
-            if (failure != null) {
+            if (lack != null) {
                 out.write(
                         "\nThis list is incomplete (%s). pg_waldump --rmgr=Transaction shows all commits in these segments.\n"
-                                .formatted(Errors.text(failure))
+                                .formatted(lack)
                                 .getBytes(StandardCharsets.UTF_8));
             }
         }

@@ -120,7 +120,7 @@ final class LostCommits implements AutoCloseable {
 
     /// Writes a heading and a line for each.
     void list(Path file) throws IOException {
-        list.copyTo(file);
+        list.copyTo(file, gap);
     }
 
     @Override
@@ -159,7 +159,11 @@ final class LostCommits implements AutoCloseable {
             if (!ended.parent().isBefore(fork.timeline()) && ended.at().isAfter(from)) {
                 String found = read(ended.parent(), from, ended.at());
                 problem = found != null ? found : problem;
-                from = ended.at();
+                // A promotion renames the last segment for the archive, and copies it to the next
+                // timeline.
+                WalSegment cut =
+                        WalSegment.containing(ended.parent(), ended.at(), wal.segmentSize());
+                from = written.contains(cut) ? ended.at() : Lsn.max(from, cut.start());
             }
         }
         String found = read(wal.timeline(), from, null);

@@ -131,6 +131,10 @@ public final class Rewind {
                             + " begins before its parent",
                     false);
         }
+        String full = RewindObstacles.ofSpace(data, source, address);
+        if (full != null) {
+            return new TaskResult.Failed(full, !pgRewind.mayCloneInstead());
+        }
         progress.detail("pg_rewind from " + address.urlForm());
         try {
             CommandResult result =

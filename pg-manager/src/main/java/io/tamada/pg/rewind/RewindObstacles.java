@@ -45,6 +45,17 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
         }
     }
 
+    /// The same for the free space alone, which shrinks when WAL is saved.
+    static @Nullable String ofSpace(
+            DataDirectory data, RewindSource source, ServerAddress address) {
+        try (RemoteSession session = source.asRewind(address, SourceContent.TIMEOUT)) {
+            return new RewindObstacles(data, new SourceContent(session)).space();
+        } catch (IOException | SQLException e) {
+            skipped(e);
+            return null;
+        }
+    }
+
     private @Nullable String first() {
         for (Check check :
                 List.<Check>of(

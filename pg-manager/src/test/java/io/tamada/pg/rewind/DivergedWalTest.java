@@ -1,16 +1,19 @@
 package io.tamada.pg.rewind;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.pg.ServerParts;
@@ -21,9 +24,11 @@ import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.guard.Leases;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.FileTrees;
+import io.tamada.pg.os.Mounts;
 import io.tamada.pg.server.ServerAlarms;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,6 +215,51 @@ class DivergedWalTest {
         assertRowIsSaved(".lost");
     }
 
+    /// With `archive_timeout`, most WAL of a quiet database is padding, which is equal everywhere.
+    @Test
+    void paddingHidesNoCommitThatTheSourceHasWrittenOver() throws IOException {
+        one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
+        writeAndSwitch(one, 3);
+        one.succeed(STOP);
+        two.succeed(STOP);
+        Files.delete(two.data().resolve("standby.signal"));
+        two.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+        writeAndSwitch(two, 5);
+
+        one.succeed(reinit());
+
+        assertThat(Files.readAllLines(assertRowIsSaved(".lost").resolve("transactions.txt")))
+                .as("a heading and the commits")
+                .hasSize(5);
+    }
+
+    private static void writeAndSwitch(TestServer server, int times) {
+        for (int i = 0; i < times; i++) {
+            server.sql("CREATE TABLE public.t" + i + " ()");
+            server.sql("SELECT pg_switch_wal()");
+        }
+    }
+
+    @Test
+    void paddingThatAStandbyHasNotReceivedIsNoDifference() throws IOException {
+        two.follow(one.upstream());
+        one.sql("CREATE TABLE public.first ()");
+        String padded = one.sql("SELECT pg_walfile_name(pg_switch_wal())");
+        one.sql("CREATE TABLE public.second ()");
+        two.await(
+                "the table",
+                _ -> "f".equals(two.sql("SELECT to_regclass('public.second') IS NULL")));
+        Path segment = two.site().data.walDirectory().resolve(padded);
+        try (var file = new RandomAccessFile(segment.toFile(), "rw")) {
+            file.seek(file.length() / 2);
+            file.writeBytes("an earlier segment");
+        }
+
+        two.succeed(new PostgresTask.Reinitialize(one.upstream(), false));
+
+        assertThat(folder.resolve("two.diverged")).doesNotExist();
+    }
+
     @Test
     void aCloneOfAStandbyThatIsOnlyBehindSavesNothing() throws IOException {
         one.sql("CREATE TABLE public.later AS SELECT generate_series(1, 10000)");
@@ -330,6 +380,70 @@ class DivergedWalTest {
         assertThat(save(ClusterStatus.UNKNOWN)).startsWith("at least 1 committed transactions");
         assertThat(Files.readAllLines(assertRowIsSaved(".lost").resolve("transactions.txt")))
                 .hasSize(3);
+    }
+
+    @Test
+    void theListHasTheCommitsOfASegmentThatAPromotionHasRenamed() throws IOException {
+        one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
+        String transaction = one.sql("SELECT xmin FROM public.lost");
+        Path last = wal().resolve(one.sql("SELECT pg_walfile_name(pg_current_wal_lsn())"));
+        one.succeed(STOP);
+        one.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        one.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        // As with archive_mode.
+        Files.move(last, last.resolveSibling(last.getFileName() + ".partial"));
+        assertThat(one.manager.fence(one.soon())).isTrue();
+        two.succeed(
+                new PostgresTask.Promote(
+                        Leases.held(), TestServer.PATIENCE, List.of(Timeline.of(2))));
+
+        assertThat(save(ClusterStatus.UNKNOWN)).startsWith("at least 1 committed");
+        assertThat(assertRowIsSaved(".lost").resolve("transactions.txt"))
+                .content()
+                .contains("\n" + transaction + "\t", "This list is incomplete");
+    }
+
+    /// Saved WAL takes space too. Here the source's WAL outgrows the volume instead.
+    @Test
+    void theSpaceIsCheckedAgainJustBeforeTheRewind() throws IOException {
+        assumeTrue(Mounts.shortage(wal(), Long.MAX_VALUE) > 0, "the free space is not known");
+        one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
+        two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        two.sql("CHECKPOINT");
+        long size = one.site().data.segmentSize();
+        long count = 2 * wal().toFile().getUsableSpace() / size;
+        assumeTrue(count < 100_000, "the volume is too large");
+        TaskProgress growth =
+                new TaskProgress() {
+                    @Override
+                    public void state(PostgresState state) {}
+
+                    @Override
+                    public void detail(String text) {}
+
+                    @Override
+                    public void beforeStop() {
+                        Path source = two.site().data.walDirectory();
+                        try {
+                            for (long number = 100; number < 100 + count; number++) {
+                                Files.createFile(
+                                        source.resolve(
+                                                WalSegment.name(
+                                                        Timeline.of(2),
+                                                        Lsn.of(number * size),
+                                                        size)));
+                            }
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    }
+                };
+
+        assertThat(one.manager.run(rewind(), growth))
+                .isInstanceOfSatisfying(
+                        TaskResult.Failed.class,
+                        failed -> assertThat(failed.problem()).contains("does not fit"));
+        assertThat(one.site().store.state().startObstacle()).isNull();
     }
 
     @Test
