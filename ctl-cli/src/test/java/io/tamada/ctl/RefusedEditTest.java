@@ -90,13 +90,16 @@ class RefusedEditTest {
         bench.key("config", "{\"synchronous_mode\": true}");
         String replace = "edit-config --force --replace -";
 
-        assertThat(bench.run(replace, "ttl: 40").err()).contains("has no synchronous_mode");
-        assertThat(bench.run(replace, "{ttl: 40, maximum_lag_on_failover: 1048576}").err())
-                .contains("has no synchronous_mode");
-        assertThat(bench.valueOf("config")).doesNotContain("ttl");
+        assertThat(bench.run(replace, "ttl: 40").out()).contains("Keeping synchronous_mode");
+        assertThat(bench.run(replace, "{ttl: 45, maximum_lag_on_failover: 1048576}").code())
+                .isZero();
+        assertThat(bench.valueOf("config"))
+                .contains("45")
+                .containsPattern("synchronous_mode\": ?true");
 
         assertThat(bench.run(replace, "{ttl: 40, synchronous_mode: false}").code()).isZero();
         assertThat(bench.run(replace, "ttl: 50").code()).isZero();
+        assertThat(bench.valueOf("config")).doesNotContain("synchronous_mode");
     }
 
     @Test

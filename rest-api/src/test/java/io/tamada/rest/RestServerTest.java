@@ -402,8 +402,9 @@ class RestServerTest {
     void putDoesNotTurnOffSynchronousModeByOmission() throws Exception {
         RawHttp.send(address, "PUT", "/config", "{\"synchronous_mode\": true}");
         assertThat(RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}").status())
-                .isEqualTo(400);
-        assertThat(RawHttp.get(address, "/config").body()).contains("synchronous_mode");
+                .isEqualTo(200);
+        assertThat(RawHttp.get(address, "/config").body())
+                .contains("\"ttl\": 40", "\"synchronous_mode\": true");
     }
 
     @Test

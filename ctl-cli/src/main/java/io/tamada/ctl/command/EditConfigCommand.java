@@ -19,6 +19,7 @@ import io.tamada.ctl.terminal.Pager;
 import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.limits.EmptyConfig;
 import io.tamada.ha.limits.Input;
+import io.tamada.ha.limits.ReplicationChoice;
 import io.tamada.ha.model.ConfigDocument;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -229,12 +230,16 @@ final class EditConfigCommand extends CtlCommand {
     }
 
     /// Refuses an empty replacement before further options add to it.
-    private static ConfigDocument replacing(ConfigDocument before, ConfigDocument replacement) {
-        String objection = EmptyConfig.objectionToFile(before, replacement);
+    private ConfigDocument replacing(ConfigDocument before, ConfigDocument replacement) {
+        String objection = EmptyConfig.objection(before, replacement);
         if (objection != null) {
             throw new CtlError(objection);
         }
-        return replacement;
+        ConfigDocument kept = ReplicationChoice.kept(before, replacement);
+        if (!kept.equals(replacement)) {
+            ctl.remark("Keeping synchronous_mode. To turn it off, set it to false.");
+        }
+        return kept;
     }
 
     /// Only the operator's own edit is shown with its secrets.

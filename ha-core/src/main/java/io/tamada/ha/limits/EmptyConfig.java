@@ -17,12 +17,6 @@ public final class EmptyConfig {
                 : null;
     }
 
-    /// The same for a whole file, which must not turn off synchronous mode by omission either.
-    public static @Nullable String objectionToFile(ConfigDocument before, ConfigDocument file) {
-        String empty = objection(before, file);
-        return empty != null ? empty : ReplicationChoice.objection(before, file);
-    }
-
     private static boolean hasSettings(ConfigDocument config) {
         return hasValue(config.with("pause", null).root());
     }

@@ -4,7 +4,6 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.settings.DynamicKeys;
-import org.jspecify.annotations.Nullable;
 
 /// In the DCS, an absent `synchronous_mode` means off. In a user's file it is no request to lose
 /// commits, so it makes no cluster asynchronous.
@@ -27,14 +26,16 @@ public final class ReplicationChoice {
                 && !names.isBlank();
     }
 
-    /// Returns why a file may not replace the whole configuration; null if it may.
-    static @Nullable String objection(ConfigDocument before, ConfigDocument replacement) {
+    /// Returns a file that replaces the whole configuration, with the synchronous mode that it
+    /// leaves out. A refusal would stop the programs that keep applying their `bootstrap.dcs`.
+    public static ConfigDocument kept(ConfigDocument before, ConfigDocument replacement) {
         // A standby cluster keeps its mode for the time after its promotion.
         ReplicationMode mode =
                 ClusterSettings.of(before.with("standby_cluster", null)).replication();
+        String name = DynamicKeys.SYNCHRONOUS_MODE.name();
         return mode instanceof ReplicationMode.Asynchronous || namesMode(replacement)
-                ? null
-                : "The new configuration has no synchronous_mode, which would turn synchronous replication off. Add that setting, with the value false if you intend that";
+                ? replacement
+                : replacement.with(name, before.at(name));
     }
 
     private static boolean namesMode(ConfigDocument dynamic) {

@@ -10,6 +10,7 @@ import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.limits.EmptyConfig;
+import io.tamada.ha.limits.ReplicationChoice;
 import io.tamada.ha.limits.UnreadConfig;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
@@ -183,15 +184,15 @@ public final class ConfigEndpoint {
         return after.stream().filter(line -> !before.contains(line)).toList();
     }
 
-    private Response replace(Request request, ClusterView view, ConfigDocument wanted)
+    private Response replace(Request request, ClusterView view, ConfigDocument given)
             throws InterruptedException {
-        String objection =
-                view.config() == null
-                        ? null
-                        : EmptyConfig.objectionToFile(view.config().value(), wanted);
+        ConfigDocument before =
+                view.config() == null ? ConfigDocument.EMPTY : view.config().value();
+        String objection = EmptyConfig.objection(before, given);
         if (objection != null) {
             return Response.error(400, ErrorCode.INVALID_CONFIG, objection);
         }
+        ConfigDocument wanted = ReplicationChoice.kept(before, given);
         Response precheck = precheck(request, view, wanted);
         if (precheck != null) {
             return precheck;
