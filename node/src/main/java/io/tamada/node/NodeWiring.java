@@ -93,6 +93,21 @@ final class NodeWiring {
         }
     }
 
+    private ConfigDocument initialDynamic(DynamicCache cache, PostgresSettings first)
+            throws InterruptedException {
+        if (first.hasUnfinishedBootstrap()) {
+            return local.firstDynamic();
+        }
+        ConfigDocument cached = cache.read().orElse(null);
+        if (cached != null) {
+            return cached;
+        }
+        // The default mode would replace the standbys that the server already waits for.
+        return local.citusGroup() == null && first.namesSynchronousStandbys()
+                ? local.document().section("bootstrap", "dcs")
+                : local.firstDynamic();
+    }
+
     /// Creates and starts the components.
     ///
     /// @param ofAgent collects the components that a started agent closes itself
@@ -111,10 +126,7 @@ final class NodeWiring {
                                 local.scope(),
                                 local.name(),
                                 first.hasUnfinishedBootstrap()));
-        ConfigDocument dynamic =
-                cache.read()
-                        .filter(_ -> !first.hasUnfinishedBootstrap())
-                        .orElse(local.firstDynamic());
+        ConfigDocument dynamic = initialDynamic(cache, first);
         ClusterSettings settings = ClusterSettings.of(dynamic);
         settings.problems().forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem));
         PostgresSettings postgresSettings = live.postgres(settings);

@@ -2,8 +2,15 @@ package io.tamada.pg;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
+import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.DataState;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.os.HostException;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.ServerSettings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +116,21 @@ public final class PostgresSettings {
     /// Whether `bootstrap.method` names a method other than `initdb`.
     public boolean restores() {
         return server.bootstrap.custom() != null;
+    }
+
+    /// Whether the files of an existing server may name synchronous standbys.
+    public boolean namesSynchronousStandbys() throws InterruptedException {
+        DataDirectory data = new DataDirectory(server.dataDir);
+        try {
+            return data.hasData()
+                    && !new Programs(data, new Binaries(() -> server), new CommandRunner())
+                            .configured(
+                                    new ConfigFiles(() -> server, data).conf(),
+                                    Parameters.SYNCHRONOUS_STANDBY_NAMES)
+                            .isEmpty();
+        } catch (HostException _) {
+            return true;
+        }
     }
 
     /// Whether the data directory holds a bootstrap that has not finished. Its [#DYNAMIC_COPY] may

@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,6 +135,28 @@ class ExistingServerTest {
         cluster.awaitSynchronousStandby();
         cluster.switchOver(primary, cluster.synchronousStandbys().getFirst());
         cluster.awaitHealthy();
+    }
+
+    @Test
+    @Tag("full")
+    void aFileWithoutAModeLeavesTheServerItsSynchronousStandby() throws Exception {
+        String names = "SHOW synchronous_standby_names";
+        try (Connection connection = primary.connect("postgres");
+                Statement statement = connection.createStatement()) {
+            statement.execute("ALTER SYSTEM SET synchronous_standby_names = walreceiver");
+            statement.execute("SELECT pg_reload_conf()");
+        }
+        primary.edit("bootstrap: {dcs: {maximum_lag_on_failover: null}}");
+        store.start().serving();
+
+        primary.start();
+
+        Eventually.await(
+                "the configuration is stored",
+                PATIENCE,
+                () -> primary.isPrimary() && cluster.ctl("show-config").contains("ttl"));
+        assertThat(cluster.ctl("show-config")).doesNotContain("synchronous_mode");
+        assertThat(primary.query(names)).isEqualTo("walreceiver");
     }
 
     private static void generateConfiguration(Member member) throws Exception {
