@@ -204,10 +204,13 @@ class RecordRulesTest {
     }
 
     @Test
-    void a_record_replaces_the_upstream() {
-        Given standby = stopped();
+    void a_recorded_leader_whose_server_runs_without_its_agent_holds_it_back() {
+        Given standby = stopped().silent("b");
         standby.lastUpstream = B;
-        standby.turn().never(Rule.ASK_UPSTREAM);
+        standby.upstreamInService = true;
+        standby.turn();
+        detached(standby).turn();
+        standby.later(Duration.ofHours(1)).turn().holds(Rule.LEADER_IN_OTHER_DCS);
     }
 
     @Test

@@ -20,6 +20,8 @@ class BackInTimeTest {
             Map.of("synchronous_mode", true, "synchronous_mode_strict", true);
     private static final Map<String, Object> QUORUM =
             Map.of("synchronous_mode", "quorum", "synchronous_mode_strict", true);
+    private static final List<Map<String, Object>> SYNCHRONOUS =
+            List.of(Map.of("synchronous_mode", true), STRICT);
     private static final Duration CYCLES = Duration.ofSeconds(25);
     private static final Fault[] ALL_OFF = {off("a"), off("b"), off("c")};
 
@@ -91,6 +93,77 @@ class BackInTimeTest {
                     assertThat(s.alarm("c")).contains("[a, b]", "tamadactl failover");
                 },
                 "");
+    }
+
+    @Test
+    void aLaggingStandbyDoesNotLeadWhileThoseWithItsMissingCommitsCannotReachTheDcs() {
+        for (Map<String, Object> mode : SYNCHRONOUS) {
+            Scenario s = cluster(Variant.PRODUCTION, mode);
+            Fault lag = new Fault.StopStreaming("c");
+            Fault[] cut = {
+                new Fault.CutFromStore("a", Fault.Direction.BOTH),
+                new Fault.CutFromStore("b", Fault.Direction.BOTH)
+            };
+            s.happens(lag);
+            s.pass(Duration.ofSeconds(4));
+            s.happens(ALL_OFF);
+            s.pass(Duration.ofSeconds(1));
+            s.ends(lag);
+            s.happens(new Fault.RestoreStore());
+            s.passTtls(2);
+            s.happens(cut);
+            s.ends(ALL_OFF);
+            s.passTtls(6);
+            assertThat(s.leaseHolder()).as("%s", mode).isNull();
+
+            s.ends(cut);
+            assertThat(s.recovers()).isTrue();
+        }
+    }
+
+    @Test
+    void aRolledBackPrimaryDoesNotLeadWithoutItsSynchronousStandby() {
+        SYNCHRONOUS.forEach(mode -> rollBackWithout(mode, "a", "b"));
+    }
+
+    @Test
+    void aRolledBackSynchronousStandbyDoesNotLeadWithoutItsPrimary() {
+        SYNCHRONOUS.forEach(mode -> rollBackWithout(mode, "b", "a"));
+    }
+
+    private static void rollBackWithout(Map<String, Object> mode, String back, String absent) {
+        Scenario s = cluster(Variant.PRODUCTION, mode);
+        s.happens(new Fault.StopStreaming("c"));
+        s.pass(Duration.ofSeconds(2));
+        s.happens(new Fault.SnapshotDisk(back));
+        s.pass(Duration.ofSeconds(41));
+        s.happens(off(absent), new Fault.RollBackDisk(back));
+        s.pass(Duration.ofSeconds(1));
+        s.happens(new Fault.RestoreStore());
+        s.passTtls(2);
+        s.ends(off(back));
+        s.passTtls(6);
+        assertThat(s.leaseHolder()).as("%s", mode).isNull();
+
+        s.ends(off(absent));
+        s.await("a leader", () -> s.postgres(absent).isWritable());
+    }
+
+    @Test
+    void aFormerPrimaryWaitsForItsSuccessorWhenTheDcsIsEmpty() {
+        Scenario s = cluster(Variant.PRODUCTION, STRICT);
+        s.happens(off("a"));
+        s.await("the failover", () -> s.postgres("b").isWritable());
+        s.pass(CYCLES);
+        s.happens(off("b"), off("c"), new Fault.RestoreStore());
+        s.passTtls(2);
+        s.ends(off("a"));
+        s.pass(Duration.ofSeconds(Scenario.TTL - 8));
+        assertThat(s.postgres("a").isWritable()).isFalse();
+
+        s.ends(off("b"), off("c"));
+        assertThat(s.recovers()).isTrue();
+        assertThat(s.broken()).isEmpty();
     }
 
     @Test

@@ -67,7 +67,7 @@ public record Eligibility(
 
     /// PostgreSQL flushes and sends WAL up to the end of a record or of a page. A standby that has
     /// confirmed part of a record reports only the start of that record after a restart.
-    private static boolean isEndOfRecord(@Nullable Lsn position) {
+    public static boolean isEndOfRecord(@Nullable Lsn position) {
         return position != null && position.value() % WAL_PAGE_BYTES != 0;
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.ha.policy.questions.election;
 
+import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
@@ -110,8 +111,9 @@ public final class RecordCheck {
 
     /// Hosts do not all start at the same instant, and any one may never return.
     private static boolean hasWaited(Knowledge k) {
+        boolean isConfirmed = ledLast(k) && !forgetsLeader(k);
         return k.hasLasted(
-                k.memory().agent().firstTurnNanos(), ledLast(k) ? LivePeers.limit(k) : k.ttl());
+                k.memory().agent().firstTurnNanos(), isConfirmed ? LivePeers.limit(k) : k.ttl());
     }
 
     /// Whether this member wrote the latest known timeline under the lease, with this data.
@@ -184,9 +186,33 @@ public final class RecordCheck {
                 .flatMap(RecordCheck::names)
                 .forEach(unheard::add);
         unheard.addAll(knownFromData(k));
+        Set<MemberName> ahead = new TreeSet<>(unheard);
+        ahead.removeIf(name -> !mayHaveMoreCommits(k, name));
+        if (!ahead.isEmpty()) {
+            return ahead;
+        }
         unheard.removeIf(name ->
                 name.equals(k.me()) || LivePeers.hasShownAllWal(k, name) || hasNoData(k, name));
-        return canDoWithout(k, unheard) ? Set.of() : unheard;
+        return !lacksAcknowledgedWal(k) && canDoWithout(k, unheard) ? Set.of() : unheard;
+    }
+
+    /// A ballot without `/sync` passes over a member that is a little ahead and cannot be promoted.
+    private static boolean mayHaveMoreCommits(Knowledge k, MemberName name) {
+        return k.seen().settings().replication().isSynchronous()
+                && k.seen().postgres() instanceof LocalPostgres.Standby own
+                && k.answerOf(name) instanceof Answered other
+                && Objects.equals(other.timeline(), own.timeline())
+                && other.position().isAfter(own.position());
+    }
+
+    private static boolean lacksAcknowledgedWal(Knowledge k) {
+        ClusterRecord.Progress known = record(k).progress();
+        return k.seen().settings().replication().isSynchronous()
+                && k.seen().postgres() instanceof LocalPostgres.Standby own
+                && Timelines.number(own.timeline()) <= known.timeline()
+                && known.acknowledged() instanceof Lsn acknowledged
+                && Eligibility.isEndOfRecord(acknowledged)
+                && own.position().isBefore(acknowledged);
     }
 
     private static boolean canDoWithout(Knowledge k, Set<MemberName> unheard) {
@@ -235,8 +261,8 @@ public final class RecordCheck {
 
     // ---- what the data remembers
 
-    /// Returns the upstream that the data of a standby names, if neither its DCS nor its record
-    /// knows of a leader. It stands in for the recorded leader, but has no known REST API.
+    /// Returns the upstream that the data of a standby names, if its DCS knows of no leader. That
+    /// server is asked itself, because it may run without an agent.
     public static Upstream.@Nullable Member lastUpstream(Knowledge k) {
         boolean standby =
                 !(k.seen().postgres() instanceof LocalPostgres.Stopped stopped)
@@ -246,7 +272,6 @@ public final class RecordCheck {
                         && !k.standbyCluster()
                         && k.memory().cluster().lastHealthy() == null
                         && isEmpty(k.storedView())
-                        && !record(k).contradicts(k.storedView())
                 ? source
                 : null;
     }
@@ -269,7 +294,7 @@ public final class RecordCheck {
     private static Set<MemberName> knownFromData(Knowledge k) {
         Upstream.Member upstream = lastUpstream(k);
         LocalPostgres.Server server = k.seen().postgres().running();
-        if (upstream == null || server == null) {
+        if (upstream == null || server == null || record(k).contradicts(k.storedView())) {
             return Set.of();
         }
         Set<String> slots = new TreeSet<>();
