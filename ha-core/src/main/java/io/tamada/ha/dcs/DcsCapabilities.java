@@ -10,8 +10,7 @@ import java.time.Duration;
 /// @param shortestTtl the minimum lease duration
 /// @param ttlStep granted durations are multiples of this
 /// @param pushesChanges whether the DCS pushes changes; otherwise a watch polls
-/// @param raceNeedsSettling whether the first leader race after a restart of the DCS servers is
-///   postponed by one cycle
+/// @param raceNeedsSettling has no effect; pass false
 public record DcsCapabilities(
         boolean atomicSnapshot,
         Expiry expiry,

@@ -17,7 +17,8 @@ public enum PromotionObstacle {
     BACKOFF,
     /// The member cannot reach the DCS. The others wait for it for a while, and count its vote.
     DCS_UNREACHABLE,
-    /// The data may lack commits that this member has confirmed: it is a copy, or its WAL has a gap.
+    /// The data may lack commits that this member has confirmed: it is a copy, or its WAL has a
+    /// gap.
     NOT_CAUGHT_UP;
 
     /// Returns the obstacle as a clause about the member.

@@ -75,7 +75,7 @@ final class MembersCheck implements Check {
                                             + " is unreachable: "
                                             + problem,
                                     "members that cannot reach each other cannot compare WAL positions, which can prevent a failover",
-                                    "check that its agent is running and reachable from this host (firewall, TLS)"));
+                                    "check that its agent is running and reachable from this host (firewall), and that ctl.cacert has the CA of its certificate"));
             case PeerClock.Shows(Instant at) -> {
                 // Members report their time in whole seconds.
                 Instant latest = at.plusSeconds(1);

@@ -93,7 +93,8 @@ class IncompleteRecordTest extends ServerFixture {
         three.await("a comparison", _ -> isOnHistory(three, two));
         three.follow(two.upstream());
         three.await("no gap", _ -> !three.manager.facts().walGap());
-        three.await("the table", _ -> "f".equals(three.sql("SELECT to_regclass('public.t') IS NULL")));
+        three.await(
+                "the table", _ -> "f".equals(three.sql("SELECT to_regclass('public.t') IS NULL")));
     }
 
     @Test
