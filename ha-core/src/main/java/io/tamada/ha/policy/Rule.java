@@ -159,7 +159,7 @@ public enum Rule {
             "not promoting yet, because more WAL than maximum_lag_on_failover would be lost: %s"),
     WAIT_FOR_MEMBERS("waiting for %s to start, for up to one ttl: they may know a later leader"),
     DCS_OUTDATED(
-            "not promoting: the DCS is empty or older than the data, and %s may lead elsewhere or have commits that this member lacks; start them, or make sure that they are off and give up what they have beyond %s with tamadactl failover"),
+            "not promoting: the DCS is empty or older than the data, and %s may lead elsewhere or have commits that this member lacks; start them and let them lead, or make sure that they are off and give up what they have beyond %s with tamadactl failover"),
     TWO_BRANCHES(
             "not promoting: this member and %s are on different branches, and both may have acknowledged commits"),
     WIN_RACE("acquiring the leader lease as the healthiest member"),

@@ -214,6 +214,24 @@ class RecordRulesTest {
     }
 
     @Test
+    void a_recorded_leader_that_responds_is_preferred_to_an_earlier_upstream() {
+        Given standby = stopped().peer("b", primaryAt(1000));
+        standby.lastUpstream = Given.upstreamOf("c");
+        assertThat(startsFrom(standby)).isEqualTo(B);
+    }
+
+    @Test
+    void a_stream_holds_it_back_although_that_server_refuses_the_question() {
+        Given standby = stopped();
+        standby.lastUpstream = B;
+        streaming(standby)
+                .silent("b")
+                .later(Duration.ofHours(1))
+                .turn()
+                .holds(Rule.LEADER_IN_OTHER_DCS);
+    }
+
+    @Test
     void an_ordinary_failover_asks_for_no_record() {
         Given standby = given();
         standby.turn();

@@ -201,16 +201,18 @@ public final class RecordCheck {
         return k.seen().settings().replication().isSynchronous()
                 && k.seen().postgres() instanceof LocalPostgres.Standby own
                 && k.answerOf(name) instanceof Answered other
+                && !other.tags().noSync()
                 && Objects.equals(other.timeline(), own.timeline())
                 && other.position().isAfter(own.position());
     }
 
     private static boolean lacksAcknowledgedWal(Knowledge k) {
         ClusterRecord.Progress known = record(k).progress();
+        Lsn acknowledged = known.acknowledged();
         return k.seen().settings().replication().isSynchronous()
                 && k.seen().postgres() instanceof LocalPostgres.Standby own
                 && Timelines.number(own.timeline()) <= known.timeline()
-                && known.acknowledged() instanceof Lsn acknowledged
+                && acknowledged != null
                 && Eligibility.isEndOfRecord(acknowledged)
                 && own.position().isBefore(acknowledged);
     }

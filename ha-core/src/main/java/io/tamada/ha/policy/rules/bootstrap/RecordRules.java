@@ -116,13 +116,15 @@ record RecordRules(DecisionContext d, ClusterView view) {
         if (question != null) {
             return question;
         }
+        // A record has the address of a leader that responds. The data may name an earlier one.
+        boolean recorded = record().contradicts(d.storedView());
+        MemberName found = leaderElsewhere();
+        Upstream.Member source = recorded && found != null ? null : upstream;
         MemberName leader =
-                upstream != null && RecordCheck.servesElsewhere(d, upstream)
-                        ? upstream.name()
-                        : leaderElsewhere();
+                source != null && RecordCheck.servesElsewhere(d, source) ? source.name() : found;
         Set<MemberName> elsewhere = RecordCheck.inOtherDcs(d);
         if (leader == null && elsewhere.isEmpty()) {
-            return upstream == null ? streamsFromElsewhere() : null;
+            return upstream == null || recorded ? streamsFromElsewhere() : null;
         }
         d.memory.election = d.memory.election.racesSince(null);
         if (leader == null) {
@@ -132,7 +134,7 @@ record RecordRules(DecisionContext d, ClusterView view) {
         }
         d.memory.cluster = d.memory.cluster.seesLeader(d.seen);
         return d.first(
-                () -> upstream != null ? streamFrom(upstream) : streamFrom(leader),
+                () -> source != null ? streamFrom(source) : streamFrom(leader),
                 () -> d.holdFor(SOON, Rule.LEADER_IN_OTHER_DCS, leader));
     }
 
