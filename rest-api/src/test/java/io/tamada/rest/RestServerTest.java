@@ -400,11 +400,18 @@ class RestServerTest {
 
     @Test
     void putDoesNotTurnOffSynchronousModeByOmission() throws Exception {
-        RawHttp.send(address, "PUT", "/config", "{\"synchronous_mode\": true}");
+        RawHttp.send(
+                address,
+                "PUT",
+                "/config",
+                "{\"synchronous_mode\": true, \"synchronous_mode_strict\": true}");
         assertThat(RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}").status())
                 .isEqualTo(200);
         assertThat(RawHttp.get(address, "/config").body())
-                .contains("\"ttl\": 40", "\"synchronous_mode\": true");
+                .contains(
+                        "\"ttl\": 40",
+                        "\"synchronous_mode\": true",
+                        "\"synchronous_mode_strict\": true");
     }
 
     @Test

@@ -237,7 +237,8 @@ final class EditConfigCommand extends CtlCommand {
         }
         ConfigDocument kept = ReplicationChoice.kept(before, replacement);
         if (!kept.equals(replacement)) {
-            ctl.remark("Keeping synchronous_mode. To turn it off, set it to false.");
+            ctl.remark(
+                    "Keeping synchronous_mode and its settings. To turn it off, set it to false.");
         }
         return kept;
     }

@@ -26,16 +26,23 @@ public final class ReplicationChoice {
                 && !names.isBlank();
     }
 
-    /// Returns a file that replaces the whole configuration, with the synchronous mode that it
-    /// leaves out. A refusal would stop the programs that keep applying their `bootstrap.dcs`.
+    /// Returns a file that replaces the whole configuration, with the synchronous mode and its
+    /// settings if it names no mode. A refusal would stop the programs that keep applying their
+    /// `bootstrap.dcs`.
     public static ConfigDocument kept(ConfigDocument before, ConfigDocument replacement) {
         // A standby cluster keeps its mode for the time after its promotion.
         ReplicationMode mode =
                 ClusterSettings.of(before.with("standby_cluster", null)).replication();
-        String name = DynamicKeys.SYNCHRONOUS_MODE.name();
-        return mode instanceof ReplicationMode.Asynchronous || namesMode(replacement)
-                ? replacement
-                : replacement.with(name, before.at(name));
+        if (mode instanceof ReplicationMode.Asynchronous || namesMode(replacement)) {
+            return replacement;
+        }
+        ConfigDocument kept = replacement;
+        for (String name : before.root().keySet()) {
+            if (name.startsWith("synchronous_") && replacement.at(name) == null) {
+                kept = kept.with(name, before.at(name));
+            }
+        }
+        return kept;
     }
 
     private static boolean namesMode(ConfigDocument dynamic) {
