@@ -102,10 +102,16 @@ final class NodeWiring {
         if (cached != null) {
             return cached;
         }
-        // The default mode would replace the standbys that the server already waits for.
-        return local.citusGroup() == null && first.namesSynchronousStandbys()
-                ? local.document().section("bootstrap", "dcs")
-                : local.firstDynamic();
+        ConfigDocument written = local.document().section("bootstrap", "dcs");
+        if (local.citusGroup() != null
+                || written.equals(local.firstDynamic())
+                || !first.namesSynchronousStandbys()) {
+            return local.firstDynamic();
+        }
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "synchronous_mode is not turned on, because it would replace the server's synchronous_standby_names. Turn it on before one of those standbys becomes a member");
+        return written;
     }
 
     /// Creates and starts the components.

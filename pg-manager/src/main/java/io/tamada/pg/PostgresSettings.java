@@ -118,7 +118,7 @@ public final class PostgresSettings {
         return server.bootstrap.custom() != null;
     }
 
-    /// Whether the files of an existing server may name synchronous standbys.
+    /// Whether the files of an existing server are known to name synchronous standbys.
     public boolean namesSynchronousStandbys() throws InterruptedException {
         DataDirectory data = new DataDirectory(server.dataDir);
         try {
@@ -129,7 +129,7 @@ public final class PostgresSettings {
                                     Parameters.SYNCHRONOUS_STANDBY_NAMES)
                             .isEmpty();
         } catch (HostException _) {
-            return true;
+            return false;
         }
     }
 
