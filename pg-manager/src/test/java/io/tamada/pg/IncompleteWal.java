@@ -15,14 +15,29 @@ import java.nio.file.StandardCopyOption;
 /// WAL that ends with a segment, in the middle of a record. A primary flushes and sends each full
 /// segment by itself, so a crash can leave it like this.
 public final class IncompleteWal {
+    private static final long SIZE = 16 << 20;
+    private static final int PAGE = 8192;
+    private static final int PAGE_HEADER = 24;
+
     private IncompleteWal() {}
 
     /// Leaves all these servers stopped, with the same WAL.
     ///
     /// @return the name of the last segment
     public static String crash(TestServer primary, TestServer... standbys) throws IOException {
+        return crash(false, primary, standbys);
+    }
+
+    /// @param inLastPage whether the record begins in the last page, as a small one would
+    public static String crash(boolean inLastPage, TestServer primary, TestServer... standbys)
+            throws IOException {
         primary.sql("SELECT pg_switch_wal()");
         primary.sql("CREATE TABLE public.before_crash ()");
+        if (inLastPage) {
+            long used = Lsn.parse(primary.sql("SELECT pg_current_wal_insert_lsn()")).value() % SIZE;
+            long filling = (SIZE - used - 4000) * (PAGE - PAGE_HEADER) / PAGE;
+            primary.sql("SELECT pg_logical_emit_message(true, '', repeat('x', " + filling + "))");
+        }
         Lsn end = primary.primary().position();
         for (TestServer standby : standbys) {
             standby.await(

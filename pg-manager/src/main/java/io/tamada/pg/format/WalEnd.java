@@ -32,6 +32,9 @@ public final class WalEnd {
     /// The next byte to read.
     private long at;
 
+    /// The end of the last switch record that was read.
+    private long padding = -1;
+
     public WalEnd(Path directory, Timeline timeline, long segmentSize, int pageSize) {
         this.directory = directory;
         this.timeline = timeline;
@@ -48,7 +51,7 @@ public final class WalEnd {
             last++;
         }
         for (long segment = last; segment >= Math.max(0, first - 1); segment--) {
-            Lsn end = scan(segment * segmentSize);
+            Lsn end = scan(segment * segmentSize, Long.MAX_VALUE);
             if (end != null) {
                 return end;
             }
@@ -63,7 +66,23 @@ public final class WalEnd {
         return end == null ? null : Lsn.max(end, Lsn.of(at - at % page.capacity()));
     }
 
-    private @Nullable Lsn scan(long segment) throws IOException {
+    /// Returns where the records of a segment end if a switch pads its rest; otherwise null.
+    public @Nullable Lsn paddingOf(Lsn segment) throws IOException {
+        padding = -1;
+        var _ = scan(segment.value(), segment.value() + segmentSize);
+        return padding < 0 ? null : Lsn.of(padding);
+    }
+
+    /// Whether the records of a segment go on without a break to its end.
+    public boolean leadsThrough(Lsn segment) throws IOException {
+        long limit = segment.value() + segmentSize;
+        Lsn end = scan(segment.value(), limit);
+        // The last record may be incomplete, or the only one.
+        return end == null ? at >= limit : end.value() >= limit || at >= limit + page.capacity();
+    }
+
+    /// @param limit no record is read that begins there or later
+    private @Nullable Lsn scan(long segment, long limit) throws IOException {
         at = segment;
         if (!load(at)
                 || (hasFlag(CONTINUES_RECORD)
@@ -72,7 +91,7 @@ public final class WalEnd {
         }
         Lsn end = null;
         long previous = -1;
-        while (true) {
+        while (at < limit) {
             at = aligned(at);
             long start = at % page.capacity() == 0 ? at + headerBytes(at) : at;
             ByteBuffer header =
@@ -97,12 +116,14 @@ public final class WalEnd {
                 return end;
             }
             previous = start;
-            at =
-                    RecordHeader.of(header).isSwitch()
-                            ? Math.ceilDiv(at, segmentSize) * segmentSize
-                            : aligned(at);
+            at = aligned(at);
+            if (RecordHeader.of(header).isSwitch()) {
+                padding = at;
+                at = Math.ceilDiv(at, segmentSize) * segmentSize;
+            }
             end = Lsn.of(at);
         }
+        return end;
     }
 
     /// The rest of a page in a recycled file holds valid records from at least one segment earlier.

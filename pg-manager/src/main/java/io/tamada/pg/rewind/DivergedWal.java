@@ -120,11 +120,17 @@ public final class DivergedWal {
                         : Lsn.of(Long.MAX_VALUE);
         for (LostCommits.Wal wal : branches) {
             Fork fork = fork(wal.timeline(), end, theirs, diverged);
-            if (fork == null && read != null && wal.timeline().equals(theirs.timeline())) {
-                fork = overwritten(new OverwrittenWal(data, source, address, wal), theirs, read);
-            }
+            OverwrittenWal.Found found =
+                    fork == null && read != null && wal.timeline().equals(theirs.timeline())
+                            ? overwritten(
+                                    new OverwrittenWal(data, source, address, wal), theirs, read)
+                            : null;
+            fork = found != null ? found.fork() : fork;
             if (fork != null) {
                 try (LostCommits commits = LostCommits.after(fork, data, records, wal)) {
+                    if (found != null && !found.exact()) {
+                        commits.mayIncludeCommon();
+                    }
                     return keep(commits, mayBeAcknowledged(wal, fork));
                 }
             }
@@ -134,7 +140,7 @@ public final class DivergedWal {
 
     /// A comparison that fails is no evidence, and must not block the repair of an ordinary
     /// standby.
-    private static @Nullable Fork overwritten(
+    private static OverwrittenWal.@Nullable Found overwritten(
             OverwrittenWal wal, SourceHistory theirs, ControlFile.Read control)
             throws InterruptedException {
         try {

@@ -8,7 +8,9 @@ import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.format.WalRecords.Commit;
 import io.tamada.pg.format.WalSegment;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,9 @@ final class LostCommits implements AutoCloseable {
     /// Why there may be more; null if all WAL was read.
     private @Nullable String gap;
 
+    /// Ends the sentence and the list; usually empty.
+    private String doubt = "";
+
     private LostCommits(DataDirectory data, WalRecords records, Wal wal, Fork fork) {
         this.data = data;
         this.records = records;
@@ -76,6 +81,12 @@ final class LostCommits implements AutoCloseable {
         last = commit;
         count++;
         list.add(commit);
+    }
+
+    /// Notes that the divergence point may be later than the one that was given.
+    void mayIncludeCommon() {
+        doubt =
+                "The source may have the first of them: it has removed the WAL that would show that";
     }
 
     /// Whether there certainly is none.
@@ -115,12 +126,15 @@ final class LostCommits implements AutoCloseable {
                         last.at(),
                         first.time(),
                         last.time(),
-                        because);
+                        doubt.isEmpty() ? because : because + ". " + doubt);
     }
 
     /// Writes a heading and a line for each.
     void list(Path file) throws IOException {
         list.copyTo(file, gap);
+        if (!doubt.isEmpty()) {
+            Files.writeString(file, "\n" + doubt + ".\n", StandardOpenOption.APPEND);
+        }
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Finds where a source on the local timeline has other WAL. A primary that is started from a disk
@@ -21,39 +22,67 @@ import org.jspecify.annotations.Nullable;
 record OverwrittenWal(
         DataDirectory data, RewindSource source, ServerAddress address, LostCommits.Wal wal) {
 
-    /// Different records have different checksums, so the first difference is in a record's header.
-    /// That may be split by the header of a page.
-    private static final int HEADER_BYTES = 48;
+    private static final int RECORD_HEADER_BYTES = 24;
+    private static final int PAGE_HEADER_BYTES = 24;
+
+    /// A difference this early in a segment may have begun in an earlier one.
+    private static final int FIRST_RECORDS_BYTES = 1024;
+
+    private static final long EQUAL = -1;
+    private static final long REMOVED = -2;
+
+    /// @param exact false if the fork may be later, in a segment that the source has removed
+    record Found(Fork fork, boolean exact) {}
 
     /// @param sourceEnd the end of the source's WAL
-    /// @return null if the WAL is equal, or if either server has removed what would differ
-    @Nullable Fork fork(Lsn sourceEnd, int pageSize)
+    /// @return null if the WAL is equal, or if either server has removed all that would differ
+    @Nullable Found fork(Lsn sourceEnd, int pageSize)
             throws IOException, SQLException, InterruptedException {
-        Lsn own =
-                new WalEnd(data.walDirectory(), wal.timeline(), wal.segmentSize(), pageSize)
-                        .after(wal.known());
+        WalEnd local = new WalEnd(data.walDirectory(), wal.timeline(), wal.segmentSize(), pageSize);
+        Lsn own = local.after(wal.known());
         if (own == null) {
             return null;
         }
         Lsn end = own.isBefore(sourceEnd) ? own : sourceEnd;
+        Lsn uncompared = null;
         for (WalSegment segment : wal.files()) {
-            if (segment.timeline().equals(wal.timeline())
-                    && segment.start().isBefore(end)
-                    && segment.isBegunIn(data.walDirectory())) {
-                long offset =
-                        firstDifference(
-                                segment, Math.min(segment.size(), end.minus(segment.start())));
-                if (offset >= 0) {
-                    return new Fork(
-                            wal.timeline(),
-                            segment.start().plus(Math.max(0, offset - HEADER_BYTES)));
-                }
+            if (!segment.timeline().equals(wal.timeline())
+                    || !segment.start().isBefore(end)
+                    || !segment.isBegunIn(data.walDirectory())) {
+                continue;
+            }
+            long offset =
+                    firstDifference(segment, Math.min(segment.size(), end.minus(segment.start())));
+            if (offset == REMOVED) {
+                uncompared = Objects.requireNonNullElse(uncompared, segment.start());
+            } else if (offset == EQUAL || isPadding(local, segment, offset)) {
+                uncompared = null;
+            } else if (uncompared != null && offset < FIRST_RECORDS_BYTES) {
+                return new Found(new Fork(wal.timeline(), uncompared), false);
+            } else {
+                Lsn record = segment.start().plus(recordBefore(offset, pageSize));
+                return new Found(new Fork(wal.timeline(), record), true);
             }
         }
         return null;
     }
 
-    /// Returns an offset in the segment; -1 if there is none, or if the source has removed it.
+    /// A standby may never receive the padding, and keeps the bytes of a recycled file there.
+    private static boolean isPadding(WalEnd local, WalSegment segment, long offset)
+            throws IOException {
+        Lsn padding = local.paddingOf(segment.start());
+        return padding != null && !segment.start().plus(offset).isBefore(padding);
+    }
+
+    /// Returns an offset after the start of the last common record, and not after that of the next.
+    /// Different records have different checksums, so the first difference is in a record's header.
+    private static long recordBefore(long difference, int pageSize) {
+        long back = RECORD_HEADER_BYTES - 1;
+        boolean split = difference % pageSize - back < PAGE_HEADER_BYTES;
+        return Math.max(0, difference - back - (split ? PAGE_HEADER_BYTES : 0));
+    }
+
+    /// Returns an offset in the segment, [#EQUAL] or [#REMOVED].
     private long firstDifference(WalSegment segment, long length)
             throws IOException, SQLException, InterruptedException {
         try (RemoteSession session = source.asReplication(address);
@@ -64,10 +93,10 @@ record OverwrittenWal(
                     segment.timeline(), segment.start(), length, segment.size(), comparison)) {
                 throw new SQLTimeoutException("timed out reading " + segment.name());
             }
-            return comparison.inRecord ? comparison.first : -1;
+            return comparison.first;
         } catch (SQLException e) {
             if (WalStream.isGone(e)) {
-                return -1;
+                return REMOVED;
             }
             throw e;
         }
@@ -76,10 +105,7 @@ record OverwrittenWal(
     private static final class Comparison implements WalStream.Sink<IOException> {
         private final InputStream own;
         private long compared;
-        private long first = -1;
-
-        /// Whether the source has more than padding from there on. A standby may never get that.
-        private boolean inRecord;
+        private long first = EQUAL;
 
         Comparison(InputStream own) {
             this.own = own;
@@ -87,15 +113,11 @@ record OverwrittenWal(
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            int from = 0;
-            if (first < 0) {
+            if (first == EQUAL) {
                 byte[] ours = own.readNBytes(length);
-                from = Arrays.mismatch(ours, 0, ours.length, bytes, offset, offset + length);
-                first = from < 0 ? -1 : compared + from;
+                int at = Arrays.mismatch(ours, 0, ours.length, bytes, offset, offset + length);
+                first = at < 0 ? EQUAL : compared + at;
                 compared += length;
-            }
-            for (int i = from; first >= 0 && !inRecord && i < length; i++) {
-                inRecord = bytes[offset + i] != 0;
             }
         }
     }

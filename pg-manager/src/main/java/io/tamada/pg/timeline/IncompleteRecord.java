@@ -1,5 +1,6 @@
 package io.tamada.pg.timeline;
 
+import io.tamada.pg.format.WalEnd;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
@@ -113,9 +114,12 @@ final class IncompleteRecord {
         if (replayed.isAfter(fork.at()) && !isFull(parent, layout)) {
             settled = timeline.value();
         }
+        Path wal = data.walDirectory();
         // The record can span many segments, and the standby has asked for the one after them.
         for (; isFull(parent, layout); parent = parent.next(), child = child.next()) {
-            if (!isFull(child, layout) && child.next().isBegunIn(data.walDirectory())) {
+            if (child.next().isBegunIn(wal)
+                    && !new WalEnd(wal, timeline, child.size(), layout.pageSize())
+                            .leadsThrough(child.start())) {
                 return endsAt(fork.parent(), fork.at(), layout);
             }
         }

@@ -256,8 +256,9 @@ public final class TargetTimeline {
 
     /// Whether a standby lacks WAL before a position that it has confirmed.
     public boolean hasGap(LocalPostgres seen) {
+        Timeline own = seen.timeline();
         return seen instanceof LocalPostgres.Standby standby
-                && seen.timeline() instanceof Timeline own
+                && own != null
                 && incomplete.hasLeftGap(own.value(), standby.replayed());
     }
 

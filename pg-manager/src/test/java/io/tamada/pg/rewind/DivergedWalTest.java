@@ -233,6 +233,50 @@ class DivergedWalTest {
                 .hasSize(5);
     }
 
+    @Test
+    void commitsInSegmentsThatTheSourceHasRemovedAreSavedWithADoubt() throws IOException {
+        one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
+        String forked = one.sql("SELECT pg_walfile_name(pg_current_wal_lsn())");
+        writeAndSwitch(one, 3);
+        one.succeed(STOP);
+        two.succeed(STOP);
+        Files.delete(two.data().resolve("standby.signal"));
+        two.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+        writeAndSwitch(two, 5);
+        for (Path segment : two.site().data.segments().toList()) {
+            if (segment.getFileName().toString().compareTo(forked) <= 0) {
+                Files.delete(segment);
+            }
+        }
+
+        one.succeed(reinit());
+
+        assertThat(assertRowIsSaved(".lost").resolve("transactions.txt"))
+                .content()
+                .contains("The source may have the first of them");
+    }
+
+    @Test
+    void theLastCommonCommitIsNotListed() throws IOException {
+        two.follow(one.upstream());
+        String common = one.sql("SELECT txid_current()");
+        Lsn end = Lsn.parse(one.sql("SELECT pg_current_wal_insert_lsn()"));
+        two.await(
+                "the commit",
+                s -> s instanceof LocalPostgres.Standby b && !b.replayed().isBefore(end));
+        two.succeed(STOP);
+        one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
+        one.succeed(STOP);
+        Files.delete(two.data().resolve("standby.signal"));
+        two.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+
+        one.succeed(reinit());
+
+        assertThat(assertRowIsSaved(".lost").resolve("transactions.txt"))
+                .content()
+                .doesNotContain("\n" + common + "\t");
+    }
+
     private static void writeAndSwitch(TestServer server, int times) {
         for (int i = 0; i < times; i++) {
             server.sql("CREATE TABLE public.t" + i + " ()");

@@ -64,13 +64,14 @@ class IncompleteRecordTest extends ServerFixture {
         }
     }
 
-    @Test
-    void aStandbyThatHasConfirmedWalAfterTheRecordReportsTheGapUntilItIsFilled() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStandbyThatHasConfirmedWalAfterTheRecordReportsTheGapUntilItIsFilled(boolean inLastPage) throws Exception {
         TestServer one = server("one", Map.of());
         TestServer two = server("two", Map.of());
         TestServer three = server("three", Map.of());
         one.bootstrap(two, three);
-        IncompleteWal.crash(one, two, three);
+        IncompleteWal.crash(inLastPage, one, two, three);
         promote(two);
         two.sql("SELECT pg_create_physical_replication_slot('three', true)");
         two.sql("CREATE TABLE public.t AS SELECT 1 AS i");
