@@ -12,15 +12,17 @@ public final class HeldLease {
     private final LeaseKeeper keeper;
     private final LeaseGrant grant;
     private final long edgeNanos;
+    private final long tenure;
 
     /// For the engine alone.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
-    public HeldLease(LeaseKeeper keeper, LeaseGrant grant, long edgeNanos) {
+    public HeldLease(LeaseKeeper keeper, LeaseGrant grant, long edgeNanos, long tenure) {
         this.keeper = keeper;
         this.grant = grant;
         this.edgeNanos = edgeNanos;
+        this.tenure = tenure;
     }
 
     public LeaseGrant grant() {
@@ -38,10 +40,10 @@ public final class HeldLease {
         return Duration.ofNanos(edgeNanos - nowNanos);
     }
 
-    /// Whether the lease is still held, including later renewals. Long operations call this just
-    /// before an irreversible step.
+    /// Whether the lease has been held without a break, including later renewals. Long operations
+    /// call this just before an irreversible step.
     public boolean isHeldNow() {
-        return keeper.holds(grant.session());
+        return keeper.holds(tenure);
     }
 
     @Override

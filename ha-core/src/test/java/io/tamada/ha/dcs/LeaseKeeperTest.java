@@ -144,6 +144,47 @@ class LeaseKeeperTest {
     }
 
     @Test
+    void aLeaseThatARenewalMovesToAnotherSessionIsStillHeld() throws Exception {
+        answers(granted(TTL));
+        acquire();
+        HeldLease old = held();
+
+        keeper.useTtl(Duration.ofSeconds(10));
+        answers(new LeaseResult.Granted(new LeaseGrant(ME, Revision.of(2), "s2", TTL)));
+        keeper.renew(by());
+
+        assertThat(old.isHeldNow()).isTrue();
+    }
+
+    @Test
+    void aLeaseThatIsRequestedAgainWhileItIsHeldIsStillHeld() throws Exception {
+        answers(granted(TTL));
+        acquire();
+        HeldLease old = held();
+
+        answers(granted(TTL));
+        acquire();
+
+        assertThat(old.isHeldNow()).isTrue();
+    }
+
+    /// The session also owns the member key, so it outlasts the leader key.
+    @Test
+    void aLeaseThatWasLostIsNotRestoredByAnotherOfTheSameSession() throws Exception {
+        answers(granted(TTL));
+        acquire();
+        HeldLease old = held();
+        answers(new LeaseResult.Refused("another has it"));
+        keeper.renew(by());
+
+        answers(granted(TTL));
+        acquire();
+
+        assertThat(old.isHeldNow()).isFalse();
+        assertThat(held().isHeldNow()).isTrue();
+    }
+
+    @Test
     void renewals_are_due_three_times_per_ttl() throws Exception {
         answers(granted(TTL), Duration.ofSeconds(1));
         acquire();

@@ -38,7 +38,7 @@ public final class ScriptedStore implements DistributedConfigStore {
     public static HeldLease lease(MemberName holder, Duration ttl, long edgeNanos) {
         LeaseGrant grant = new LeaseGrant(holder, Revision.of(1), holder.value(), ttl);
         return new HeldLease(
-                new LeaseKeeper(new ScriptedStore(), new TestClock(), ttl), grant, edgeNanos);
+                new LeaseKeeper(new ScriptedStore(), new TestClock(), ttl), grant, edgeNanos, 0);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
@@ -36,6 +37,11 @@ public final class LeaseKeeper {
     private final ReentrantLock calls = new ReentrantLock();
 
     private final AtomicReference<@Nullable HeldLease> held = new AtomicReference<>();
+
+    /// Counts the unbroken periods in which the lease was held. The session does not identify one:
+    /// a renewal can move the key to another session, and a session can outlast its key.
+    private final AtomicLong tenure = new AtomicLong();
+
     private volatile long renewedAt;
     private volatile boolean refused;
     private volatile Duration ttl;
@@ -68,9 +74,9 @@ public final class LeaseKeeper {
         return lease == null ? null : lease.edgeNanos();
     }
 
-    public boolean holds(String session) {
-        HeldLease lease = current();
-        return lease != null && lease.grant().session().equals(session);
+    /// Whether the lease is held, and has been without a break since it had this tenure.
+    public boolean holds(long since) {
+        return current() != null && tenure.get() == since;
     }
 
     /// Whether the DCS has refused the lease since the last grant.
@@ -100,7 +106,12 @@ public final class LeaseKeeper {
         try {
             long sent = time.nanos();
             HeldLease before = held.get();
-            return applyResult(store.acquireLeader(request, by), sent, before);
+            LeaseResult result = store.acquireLeader(request, by);
+            if (result instanceof LeaseResult.Granted(LeaseGrant grant)
+                    && (before == null || !before.grant().session().equals(grant.session()))) {
+                tenure.incrementAndGet();
+            }
+            return applyResult(result, sent, before);
         } finally {
             calls.unlock();
         }
@@ -119,7 +130,8 @@ public final class LeaseKeeper {
         if (lease == null || wanted.compareTo(lease.grant().ttl()) >= 0) {
             return lease;
         }
-        HeldLease shorter = new HeldLease(this, lease.grant(), expiry(time.nanos(), wanted));
+        HeldLease shorter =
+                new HeldLease(this, lease.grant(), expiry(time.nanos(), wanted), tenure.get());
         return shorter.edgeNanos() - lease.edgeNanos() < 0 && held.compareAndSet(lease, shorter)
                 ? shorter
                 : held.get();
@@ -148,7 +160,8 @@ public final class LeaseKeeper {
             LeaseResult result, long sentNanos, @Nullable HeldLease before) {
         switch (result) {
             case LeaseResult.Granted(LeaseGrant grant) -> {
-                HeldLease now = new HeldLease(this, grant, expiry(sentNanos, grant.ttl()));
+                HeldLease now =
+                        new HeldLease(this, grant, expiry(sentNanos, grant.ttl()), tenure.get());
                 if (held.compareAndSet(before, now)) {
                     renewedAt = sentNanos;
                     refused = false;
