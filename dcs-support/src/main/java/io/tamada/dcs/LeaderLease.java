@@ -101,34 +101,50 @@ final class LeaderLease {
     /// an agent checks at startup that no other agent has its name, and both processes manage the
     /// same server.
     ///
+    /// A refused write does not show who owns the key: a delayed request of this member may have
+    /// come first. The key is then read once more.
+    ///
     /// @param expected the only other session that may own the key; null for any
     private LeaseResult reclaim(
             MemberName self, Session session, @Nullable String expected, Deadline by)
             throws InterruptedException {
-        return switch (store.range(by)) {
-            case Range.Unknown(String problem) -> new LeaseResult.Unknown(problem);
-            case Range.Seen(List<Entry> entries) -> {
-                Entry key = leader(entries);
-                if (key == null) {
-                    yield new LeaseResult.Refused(
-                            "the leader key existed during the attempt and has since been removed");
+        String refusal = null;
+        while (true) {
+            Entry key;
+            switch (store.range(by)) {
+                case Range.Unknown(String problem) -> {
+                    return new LeaseResult.Unknown(problem);
                 }
-                if (!key.value().equals(self.value())) {
-                    yield new LeaseResult.Refused("the leader key is held by " + key.value());
-                }
-                if (session.id().equals(key.session())) {
-                    yield granted(self, key.revision(), session);
-                }
-                if (expected != null && !expected.equals(key.session())) {
-                    yield new LeaseResult.Refused(
-                            "the leader key belongs to another session of " + self);
-                }
-                yield result(
-                        store.put(KEY, self.value(), Precondition.at(key.revision()), session, by),
-                        self,
-                        session);
+                case Range.Seen(List<Entry> entries) -> key = leader(entries);
             }
-        };
+            if (key == null) {
+                return new LeaseResult.Refused(
+                        "the leader key existed during the attempt and has since been removed");
+            }
+            if (!key.value().equals(self.value())) {
+                return new LeaseResult.Refused("the leader key is held by " + key.value());
+            }
+            if (session.id().equals(key.session())) {
+                return granted(self, key.revision(), session);
+            }
+            if (expected != null && !expected.equals(key.session())) {
+                return new LeaseResult.Refused(
+                        "the leader key belongs to another session of " + self);
+            }
+            if (refusal != null) {
+                // A lease that could not be moved is still held until it expires.
+                return expected == null
+                        ? new LeaseResult.Refused(refusal)
+                        : new LeaseResult.Unknown(refusal);
+            }
+
+            WriteResult put =
+                    store.put(KEY, self.value(), Precondition.at(key.revision()), session, by);
+            if (!(put instanceof WriteResult.Refused(String reason))) {
+                return result(put, self, session);
+            }
+            refusal = reason;
+        }
     }
 
     LeaseResult renew(LeaseRenewal renewal, Deadline by) throws InterruptedException {
@@ -181,9 +197,9 @@ final class LeaderLease {
         WriteResult put =
                 store.put(KEY, held.holder().value(), Precondition.at(held.revision()), next, by);
         // An earlier move whose response was lost may have changed the revision, so read the key.
-        return put instanceof WriteResult.Refused && !isSessionLost(put)
+        return put instanceof WriteResult.Refused
                 ? reclaim(held.holder(), next, held.session(), by)
-                : moveResult(put, held, next);
+                : result(put, held.holder(), next);
     }
 
     /// Handles a replaced session when it is unknown whether the key moved to the new one.
@@ -194,15 +210,6 @@ final class LeaderLease {
             return failed(fresh);
         }
         return reclaim(held.holder(), session, held.session(), by);
-    }
-
-    private LeaseResult moveResult(WriteResult put, LeaseGrant held, Session next) {
-        if (isSessionLost(put)) {
-            sessions.forget(next);
-            return new LeaseResult.Unknown(
-                    "the new DCS session was lost before the leader key was moved to it");
-        }
-        return result(put, held.holder(), next);
     }
 
     /// Releases the key. If the outcome is unknown, the request may still arrive. The session is

@@ -190,6 +190,47 @@ class KeyValueDcsTest {
     }
 
     @Test
+    void aLateMoveThatOvertakesItsRepetitionKeepsTheLease() throws InterruptedException {
+        LeaseGrant held = granted(acquire(a, A));
+        puts.add(late(Duration.ofMillis(1500)));
+        assertThat(renew(a, held, SHORT)).isInstanceOf(LeaseResult.Unknown.class);
+
+        puts.add(late(Duration.ofMillis(700)));
+        LeaseGrant moved = granted(renew(a, held, SHORT));
+
+        assertThat(sessionOf("leader")).isEqualTo(moved.session());
+    }
+
+    @Test
+    void aMoveToASessionThatIsLostMeanwhileKeepsTheLease() throws InterruptedException {
+        LeaseGrant held = granted(acquire(a, A));
+        Duration brief = Duration.ofMillis(100);
+
+        for (int i = 0; i < 2; i++) {
+            puts.add(late(brief.multipliedBy(2)));
+            assertThat(renew(a, held, brief)).isInstanceOf(LeaseResult.Unknown.class);
+            assertThat(sessionOf("leader")).isEqualTo(held.session());
+        }
+
+        granted(renew(a, held, TTL));
+    }
+
+    @Test
+    void aMoveIsRefusedIfAnotherMemberTakesTheKeyMeanwhile() throws InterruptedException {
+        LeaseGrant held = granted(acquire(a, A));
+        puts.add(new Fate.RequestLost());
+        assertThat(renew(a, held, SHORT)).isInstanceOf(LeaseResult.Unknown.class);
+        KeyValueDcs slow = server.dcs(B, TTL, time.jumping(), this::fate);
+        puts.add(late(Duration.ofMillis(1500)));
+        assertThat(slow.acquireLeader(new LeaseRequest(B, TTL, Mode.TAKE), by()))
+                .isInstanceOf(LeaseResult.Unknown.class);
+
+        puts.add(late(Duration.ofMillis(700)));
+
+        assertThat(renew(a, held, SHORT)).isInstanceOf(LeaseResult.Refused.class);
+    }
+
+    @Test
     void a_store_that_opens_no_session_of_the_new_length_leaves_the_lease_as_it_is()
             throws InterruptedException {
         LeaseGrant held = granted(acquire(a, A));
