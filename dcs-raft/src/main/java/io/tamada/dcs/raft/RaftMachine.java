@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
@@ -88,7 +89,7 @@ final class RaftMachine extends StateMachineAdapter {
             try {
                 CommandCodec.Stamped entry = CommandCodec.stamped(entries.getData());
                 step = machine.apply(entry.stamp(), entry.command());
-                clock.applied(entries.getIndex(), machine.time());
+                clock.applied(entries.getIndex(), entries.getTerm(), machine.time());
                 revision = machine.revision();
             } catch (IOException e) {
                 entries.setErrorAndRollback(
@@ -222,8 +223,9 @@ final class RaftMachine extends StateMachineAdapter {
         lock.lock();
         try {
             machine = SnapshotFile.read(Path.of(reader.getPath()));
-            appliedIndex = reader.load().getLastIncludedIndex();
-            clock.applied(appliedIndex, machine.time());
+            SnapshotMeta last = reader.load();
+            appliedIndex = last.getLastIncludedIndex();
+            clock.applied(appliedIndex, last.getLastIncludedTerm(), machine.time());
             changes.changed(machine.revision(), List.of());
             listener.snapshotLoaded();
             return true;

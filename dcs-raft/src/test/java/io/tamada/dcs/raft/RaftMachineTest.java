@@ -2,10 +2,18 @@ package io.tamada.dcs.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
+import io.tamada.dcs.raft.machine.CommandCodec;
+import io.tamada.dcs.raft.machine.KvMachine;
+import io.tamada.testkit.internal.ManualTime;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,5 +42,37 @@ class RaftMachineTest {
                 });
         assertThat(writing.get()).isNotEqualTo(Thread.currentThread());
         assertThat(SnapshotFile.read(folder).range("")).isEmpty();
+    }
+
+    /// A former leader has entries that were never committed. The snapshot ends at such an index.
+    @Test
+    void theClockDoesNotCountFromAnEntryThatASnapshotHasReplaced() throws Exception {
+        ManualTime time = new ManualTime();
+        RaftMachine machine =
+                new RaftMachine(
+                        RaftRequestHandlerTest.SELF, time, new RaftRequestHandlerTest.Deaf());
+        machine.clock().received(1, 1);
+        time.advance(Duration.ofMinutes(1));
+
+        assertThat(machine.onSnapshotLoad(snapshot(1, 2))).isTrue();
+
+        assertThat(machine.clock().lead(3).stamp()).isZero();
+    }
+
+    private SnapshotReader snapshot(long index, long term) throws IOException {
+        String path = folder.toString();
+        LocalSnapshotStorage storage = new LocalSnapshotStorage(path, path, new RaftOptions());
+        assertThat(storage.init(null)).isTrue();
+        try (SnapshotWriter writer = storage.create()) {
+            SnapshotFile.write(
+                    Path.of(writer.getPath()), CommandCodec.written(new KvMachine()::save));
+            writer.addFile(SnapshotFile.NAME);
+            writer.saveMeta(
+                    SnapshotMeta.newBuilder()
+                            .setLastIncludedIndex(index)
+                            .setLastIncludedTerm(term)
+                            .build());
+        }
+        return storage.open();
     }
 }

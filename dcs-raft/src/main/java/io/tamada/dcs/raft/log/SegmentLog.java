@@ -37,7 +37,7 @@ public final class SegmentLog implements LogStorage {
 
     /// Is notified of received entries before they are written.
     public interface Appending {
-        void received(long firstIndex, int count);
+        void received(long index, long term);
     }
 
     /// Is told where the log ends: after it has grown on disk, and before it shrinks.
@@ -166,7 +166,8 @@ public final class SegmentLog implements LogStorage {
         if (entries == null || entries.isEmpty()) {
             return 0;
         }
-        appending.received(entries.getFirst().getId().getIndex(), entries.size());
+        entries.forEach(
+                entry -> appending.received(entry.getId().getIndex(), entry.getId().getTerm()));
         return changed(
                         "append to",
                         () -> {

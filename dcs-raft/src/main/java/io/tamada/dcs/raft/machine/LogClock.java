@@ -41,7 +41,7 @@ public final class LogClock {
     private static final int UNAPPLIED_MAX = 1 << 16;
 
     private final TimeSource source;
-    private final NavigableMap<Long, Long> received = new TreeMap<>();
+    private final NavigableMap<Long, Arrival> received = new TreeMap<>();
     private long anchorTime;
     private long anchorReading;
     private @Nullable Leadership leadership;
@@ -51,6 +51,9 @@ public final class LogClock {
         this.source = source;
         this.anchorReading = source.nanos();
     }
+
+    /// The term and the index together identify an entry.
+    private record Arrival(long term, long reading) {}
 
     /// One leader's running clock.
     ///
@@ -63,14 +66,11 @@ public final class LogClock {
         }
     }
 
-    /// Records the arrival of entries, from the leader or this node. They replace entries with the
+    /// Records the arrival of an entry, from the leader or this node. It replaces entries with the
     /// same or a higher index.
-    public synchronized void received(long firstIndex, int count) {
-        long now = source.nanos();
-        received.tailMap(firstIndex, true).clear();
-        for (int i = 0; i < count; i++) {
-            received.put(firstIndex + i, now);
-        }
+    public synchronized void received(long index, long term) {
+        received.tailMap(index, true).clear();
+        received.put(index, new Arrival(term, source.nanos()));
         while (received.size() > UNAPPLIED_MAX) {
             received.pollFirstEntry();
         }
@@ -78,10 +78,15 @@ public final class LogClock {
 
     /// Must be called after each applied entry and each loaded snapshot, with the resulting machine
     /// time. An entry read from disk is treated as received now.
-    public synchronized void applied(long index, long machineTime) {
-        Long reading = received.get(index);
+    ///
+    /// The arrival that is known for the index may be that of an older entry that was never
+    /// committed. A snapshot replaces such an entry without notice, and the library can apply the
+    /// replacement before it reports its arrival.
+    public synchronized void applied(long index, long term, long machineTime) {
+        Arrival arrival = received.get(index);
         anchorTime = machineTime;
-        anchorReading = reading == null ? source.nanos() : reading;
+        anchorReading =
+                arrival == null || arrival.term() != term ? source.nanos() : arrival.reading();
         received.headMap(index, true).clear();
     }
 

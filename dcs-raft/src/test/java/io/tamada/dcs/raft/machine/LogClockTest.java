@@ -53,9 +53,8 @@ class LogClockTest {
         }
 
         void receive(int end) {
-            if (end > received) {
-                clock.received(received, end - received);
-                received = end;
+            for (; received < end; received++) {
+                clock.received(received, 1);
             }
         }
 
@@ -63,7 +62,7 @@ class LogClockTest {
             KvMachine.Step last = null;
             for (; applied < end; applied++) {
                 last = machine.apply(log.get(applied).stamp(), log.get(applied).command());
-                clock.applied(applied, machine.time());
+                clock.applied(applied, 1, machine.time());
             }
             return last;
         }
@@ -221,32 +220,46 @@ class LogClockTest {
         LogClock clock = new LogClock(new Clock(9));
         clock.received(1, 1);
         now += 1_000;
-        clock.applied(1, 70);
+        clock.applied(1, 1, 70);
         assertThat(clock.lead(2).stamp()).isEqualTo(1_070);
     }
 
     @Test
     void anEntryThatWasReplacedCountsFromItsReplacement() {
         LogClock clock = new LogClock(new Clock(9));
-        clock.received(1, 3);
-        now += 10;
+        clock.received(1, 1);
         clock.received(2, 1);
+        clock.received(3, 1);
         now += 10;
-        clock.applied(1, 5);
-        clock.applied(2, 6);
+        clock.received(2, 2);
+        now += 10;
+        clock.applied(1, 1, 5);
+        clock.applied(2, 2, 6);
         assertThat(clock.lead(2).stamp()).isEqualTo(16);
-        clock.applied(3, 7);
+        clock.applied(3, 2, 7);
         assertThat(clock.lead(3).stamp()).isEqualTo(7);
+    }
+
+    /// The library applies entries from memory, while its disk thread still removes the old ones.
+    @Test
+    void anEntryThatIsAppliedBeforeItIsReportedDoesNotCountFromTheOneThatItReplaces() {
+        LogClock clock = new LogClock(new Clock(9));
+        clock.received(1, 1);
+        now += 1_000;
+
+        clock.applied(1, 2, 70);
+
+        assertThat(clock.lead(3).stamp()).isEqualTo(70);
     }
 
     @Test
     void aLeaderThatGoesOnInItsTermKeepsItsClock() {
         Clock time = new Clock(5);
         LogClock clock = new LogClock(time);
-        clock.applied(1, 100);
+        clock.applied(1, 1, 100);
         LogClock.Leadership first = clock.lead(3);
         now += 50;
-        clock.applied(2, 120);
+        clock.applied(2, 1, 120);
         clock.follow();
         assertThat(clock.leadership()).isNull();
         assertThat(clock.lead(3)).isEqualTo(first);
@@ -256,7 +269,7 @@ class LogClockTest {
     @Test
     void theNextLeaderGoesOnFromTheLastStampItApplied() {
         LogClock clock = new LogClock(new Clock(5));
-        clock.applied(1, 100);
+        clock.applied(1, 1, 100);
         now += 7;
         assertThat(clock.lead(2).stamp()).isEqualTo(107);
         now += 3;
