@@ -137,18 +137,36 @@ final class ConsulSessions {
         return Duration.ofMillis(Math.round(seconds * 1000));
     }
 
+    /// Renews a session that a leader lease depends on.
+    ///
+    /// A Consul leader renews sessions without asking the other servers, even after they have
+    /// replaced it. A consistent read therefore comes first. It shows that the leader was in office
+    /// during this call, so a successor starts the session's timer later than the call began. A
+    /// read after the renewal could be answered by that successor.
     SessionResult renew(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
+        return switch (agent.session(session.id(), by)) {
+            case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
+            case Answer.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
+                    new SessionResult.Unknown(answered.problem());
+            case Answer.Answered<Optional<SessionInfo>> _ -> {
+                SessionResult kept = keep(session, by);
+                yield ownedKey != null && kept instanceof SessionResult.Granted
+                        ? checked(session, ownedKey, by)
+                        : kept;
+            }
+        };
+    }
+
+    /// Renews a session without confirming the Consul leader.
+    SessionResult keep(Session session, Deadline by) throws InterruptedException {
         return switch (agent.renewSession(session.id(), by)) {
             case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
             case Answer.Answered<Optional<SessionInfo>> answered when answered.status() == 404 ->
                     missing(session, by);
             case Answer.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
                     new SessionResult.Unknown(answered.problem());
-            case Answer.Answered<Optional<SessionInfo>> _ ->
-                    ownedKey == null
-                            ? new SessionResult.Granted(session)
-                            : checked(session, ownedKey, by);
+            case Answer.Answered<Optional<SessionInfo>> _ -> new SessionResult.Granted(session);
         };
     }
 

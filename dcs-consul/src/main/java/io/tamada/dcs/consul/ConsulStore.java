@@ -304,6 +304,11 @@ final class ConsulStore implements KeyValueStore {
     }
 
     @Override
+    public SessionResult keepSession(Session session, Deadline by) throws InterruptedException {
+        return closed ? new SessionResult.Unknown(CLOSED) : sessions.keep(session, by);
+    }
+
+    @Override
     public List<Problem> problems() {
         List<Problem> all = new ArrayList<>(denial.problems());
         all.addAll(version.problems());
