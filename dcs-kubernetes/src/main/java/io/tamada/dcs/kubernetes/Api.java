@@ -315,7 +315,7 @@ final class Api implements AutoCloseable {
         RequestBody body =
                 text == null
                         ? null
-                        : RequestBody.create(
+                        : new OneShotBody(
                                 text, request.verb() == ApiRequest.Verb.PATCH ? MERGE_PATCH : JSON);
         return new Request.Builder()
                 .url(url.build())

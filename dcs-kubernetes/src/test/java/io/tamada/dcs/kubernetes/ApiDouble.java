@@ -38,11 +38,11 @@ final class ApiDouble implements AutoCloseable {
     }
 
     /// @param carriedOut the server does what was asked all the same
-    /// @param pause in seconds, which the answer asks for; 0 for none
-    record Reply(int status, String body, boolean carriedOut, int pause) {
+    /// @param pause in seconds, which the answer asks for; null for none
+    record Reply(int status, String body, boolean carriedOut, @Nullable Integer pause) {
 
         static Reply of(int status, String body) {
-            return new Reply(status, body, false, 0);
+            return new Reply(status, body, false, null);
         }
 
         static Reply busy(int status) {
@@ -133,7 +133,7 @@ final class ApiDouble implements AutoCloseable {
             if (reply.carriedOut()) {
                 forwarded(exchange, body).body().close();
             }
-            if (reply.pause() > 0) {
+            if (reply.pause() != null) {
                 exchange.getResponseHeaders().add("Retry-After", Integer.toString(reply.pause()));
             }
             byte[] said = reply.body().getBytes(StandardCharsets.UTF_8);

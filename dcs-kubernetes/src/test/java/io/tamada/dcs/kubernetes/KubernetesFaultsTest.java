@@ -134,6 +134,19 @@ class KubernetesFaultsTest extends OnApiServer {
         assertThat(configure(store, 6, asItWas)).isInstanceOf(WriteResult.Unknown.class);
     }
 
+    /// OkHttp takes this response as a request to send the same again.
+    @Test
+    void aWriteIsNotCalledRefusedAfterAResponseThatAsksForNoDelay() throws Exception {
+        ApiDouble api = api("127.0.0.1");
+        DistributedConfigStore store = open(namespace("a"), api, false);
+        Reply atOnce = Reply.busy(503).afterAll().pausing(0);
+
+        first(api, 1, request -> request.method().equals("POST"), atOnce);
+
+        assertThat(configure(store, 5, Precondition.absent()))
+                .isInstanceOf(WriteResult.Unknown.class);
+    }
+
     /// A proxy has codes of its own for an API server that it has lost.
     @Test
     void aWriteWithAnyServerErrorMayHaveBeenApplied() throws Exception {
