@@ -123,7 +123,8 @@ public final class PostgresFacts {
     }
 
     /// Returns the logical slots that outlive a failover, and whose consumers can get changes
-    /// before the synchronous standbys do; null if the server was not last seen as a primary.
+    /// before the synchronous standbys do, now or after a restart of this server as a standby; null
+    /// if the server was not last seen as a primary.
     public @Nullable List<String> slotsAhead() {
         return slotsAhead;
     }

@@ -19,6 +19,7 @@ public final class ConfigEdit implements AutoCloseable {
     private final FileState state;
     private final Contents contents;
     private final StandbySettings standby;
+    private final HeldBackCommits heldBack;
     private final ConfigWriter writer;
 
     /// Releases the writer's lock, which the caller has taken, when it is closed.
@@ -28,12 +29,14 @@ public final class ConfigEdit implements AutoCloseable {
             FileState state,
             Contents contents,
             StandbySettings standby,
+            HeldBackCommits heldBack,
             ConfigWriter writer) {
         this.data = data;
         this.role = role;
         this.state = state;
         this.contents = contents;
         this.standby = standby;
+        this.heldBack = heldBack;
         this.writer = writer;
     }
 
@@ -49,6 +52,7 @@ public final class ConfigEdit implements AutoCloseable {
         MemberRole fitting = fitting(role.current(), recovers);
         Content content = contents.of(fitting, recovers);
         RecoverySettings recovery = recovers ? standby.present() : null;
+        heldBack.beforeRewrite(false);
         writer.write(content, recovery);
         return new Written(fitting, content.parameters(), recovery);
     }
@@ -63,9 +67,10 @@ public final class ConfigEdit implements AutoCloseable {
     }
 
     /// Writes the files of a standby with another source.
-    public void follow(MemberRole as, RecoverySettings recovery)
+    public void follow(ServerRole.Source source, RecoverySettings recovery)
             throws IOException, InterruptedException {
-        Content content = contents.of(as, true);
+        Content content = contents.of(source.role(), true);
+        heldBack.beforeRewrite(!source.upstream().isNone());
         if (content.version().atLeast(120_000)) {
             writer.writeMarks(recovery, true, content.version());
         }

@@ -33,6 +33,7 @@ import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,6 +83,8 @@ public final class Configuration implements AutoCloseable {
     private final ConfigReport report;
     private final Contents contents;
     private final StandbySettings standby;
+    private final ConfigFiles files;
+    private final HeldBackCommits heldBack;
     private final ConfigWriter writer;
     private final Starts starts;
     private final RestartCheck restart;
@@ -121,7 +124,7 @@ public final class Configuration implements AutoCloseable {
         this.target = target;
         this.actions = actions;
         this.changed = changed;
-        ConfigFiles files = new ConfigFiles(settings, data);
+        files = new ConfigFiles(settings, data);
         running = new RunningParameters(data, files, postmaster, sql);
         lastGood = new LastGood(settings, data, files, postmaster, programs);
         trials = new Trials(background, settings, programs, lastGood::inForce, this::trialEnded);
@@ -135,6 +138,7 @@ public final class Configuration implements AutoCloseable {
                 new StreamLogin(background, data, files, sql, running, this::rewriteSoon);
         standby =
                 new StandbySettings(settings, data, files, programs, ordered, role, trials, login);
+        heldBack = new HeldBackCommits(data, files, programs);
         writer = new ConfigWriter(data, files, postmaster, sql, ordered, state);
         starts = new Starts(lastGood, programs, bootstrapping);
         restart = new RestartCheck(data, unwritable, programs, sql, trials, role);
@@ -190,6 +194,9 @@ public final class Configuration implements AutoCloseable {
                             : recovery;
             writer.writeMarks(targeted, isStandby, content.version());
             writer.removeSyncOverride();
+            if (isStandby) {
+                heldBack.beforeStart(content, role.upstream(), read);
+            }
             return launchWith(content, targeted);
         }
     }
@@ -198,6 +205,7 @@ public final class Configuration implements AutoCloseable {
     public Parameters writeAsLeft() throws IOException, InterruptedException {
         try (ConfigEdit _ = edit()) {
             Content content = contents.of(MemberRole.REPLICA, true);
+            heldBack.beforeStart(content, null, null);
             // The WAL may require higher limits than the server had at the time of the backup.
             return launchWith(
                     bootstrapping.getAsBoolean() ? content.withoutHotStandby() : content,
@@ -362,7 +370,19 @@ public final class Configuration implements AutoCloseable {
     /// Waits until nobody else writes the files.
     public ConfigEdit edit() throws InterruptedException {
         writer.lock.lockInterruptibly();
-        return new ConfigEdit(data, role, state, contents, standby, writer);
+        return new ConfigEdit(data, role, state, contents, standby, heldBack, writer);
+    }
+
+    /// Takes note of a probe that the server has answered.
+    public void answered(SqlProbe.Facts facts) {
+        if (heldBack.answered(facts)) {
+            state.requestRewrite();
+        }
+    }
+
+    /// Whether the server refuses logical consumers until it reloads its files as a primary.
+    public boolean refusesConsumers() {
+        return files.includesDecodingGate();
     }
 
     /// Returns the recovery settings with which the running standby may follow an upstream now.

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// get no change that a failover could lose.
 final class StandbySlots {
 
-    private static final String NAME = "synchronized_standby_slots";
+    static final String NAME = "synchronized_standby_slots";
 
     private StandbySlots() {}
 

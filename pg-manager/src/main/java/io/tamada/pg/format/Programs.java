@@ -78,14 +78,29 @@ public final class Programs {
     /// Returns the parameters that PostgreSQL reads only at startup, in lower case. The result
     /// lacks those of libraries, and is empty if `postgres` cannot be run.
     public Set<String> startupParameters() throws InterruptedException {
-        return runner.run(
-                        Command.of(binaries.path("postgres"), "--describe-config"), Binaries.QUICK)
+        return describeConfig()
                 .out()
                 .lines()
                 .map(line -> line.split("\t", -1))
                 .filter(columns -> columns.length > 1 && columns[1].equals("postmaster"))
                 .map(columns -> columns[0].toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
+    }
+
+    /// Whether the binaries know a parameter.
+    ///
+    /// @throws HostException if PostgreSQL could not be asked
+    public boolean hasParameter(String name) throws HostException, InterruptedException {
+        CommandResult result = describeConfig();
+        if (result.isInconclusive()) {
+            throw new HostException(result.problem("postgres --describe-config"));
+        }
+        return result.out().lines().anyMatch(line -> line.startsWith(name + "\t"));
+    }
+
+    private CommandResult describeConfig() throws InterruptedException {
+        return runner.run(
+                Command.of(binaries.path("postgres"), "--describe-config"), Binaries.QUICK);
     }
 
     /// Returns a parameter's value from the configuration files; empty if PostgreSQL rejects them

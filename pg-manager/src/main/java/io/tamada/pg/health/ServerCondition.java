@@ -270,6 +270,27 @@ enum ServerCondition {
                               AND NOT pg_is_in_recovery() AND EXISTS (SELECT FROM pg_replication_slots WHERE failover)\
                             """);
         }
+    },
+
+    /// A minor update can bring this list, and only the consumer gets the error. A standby's copy
+    /// of a slot is advanced without its plugin. A former primary has an empty list on purpose.
+    PLUGINS(
+            AlarmCode.warning("output_plugin_not_allowed"),
+            "add the plugin to output_plugin_libraries in postgresql.parameters") {
+        @Override
+        List<String> differences(Connection server, int version, Path conf) throws SQLException {
+            return sentences(
+                    server,
+                    """
+                    SELECT 'logical slot ' || slot_name || ' cannot be read on this server, because output_plugin_libraries does not list ' || plugin
+                    FROM pg_replication_slots, current_setting('output_plugin_libraries', true) allowed
+                    WHERE slot_type = 'logical' AND NOT active AND NOT (allowed = '' AND pg_is_in_recovery())
+                      AND plugin::text <> ALL (regexp_split_to_array(allowed, '[\\s,"]+'))
+                      AND NOT EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry
+                        WHERE entry LIKE 'output_plugin_libraries=%' AND strpos(entry, plugin::text) > 0)
+                    ORDER BY 1\
+                    """);
+        }
     };
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of a text and an enum

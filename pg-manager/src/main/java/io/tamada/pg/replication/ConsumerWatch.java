@@ -4,6 +4,8 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.config.file.AutoConf;
+import io.tamada.pg.config.file.DecodingGate;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.sql.KeptSession;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,7 @@ final class ConsumerWatch {
 
     private final TimeSource time;
     private final KeptSession sql;
+    private final AutoConf autoConf;
     private final Consumer<List<String>> passOver;
     private final Job job;
 
@@ -44,10 +48,11 @@ final class ConsumerWatch {
     private volatile QuorumPace pace = QuorumPace.START;
 
     /// @param passOver is told the slots that are behind
-    ConsumerWatch(Background background, KeptSession sql, Consumer<List<String>> passOver) {
+    ConsumerWatch(Background background, KeptSession sql, AutoConf autoConf, Consumer<List<String>> passOver) {
         time = background.time();
         job = background.job("consumer-watch");
         this.sql = sql;
+        this.autoConf = autoConf;
         this.passOver = passOver;
     }
 
@@ -61,13 +66,25 @@ final class ConsumerWatch {
                         facts.withFailoverOption(),
                         required,
                         facts.standbySlots());
-        ahead = facts.standby() ? null : consumers.ahead();
+        ahead =
+                facts.standby()
+                        ? null
+                        : consumers.waiting().isEmpty() || canRefuse(facts)
+                                ? consumers.ahead()
+                                : consumers.aheadInRecovery();
         boolean polls =
                 !facts.standby()
                         && cluster.replication().isQuorum()
                         && required.names().size() > required.count()
                         && !consumers.waiting().isEmpty();
         quorum = polls ? required : null;
+    }
+
+    /// Whether the [DecodingGate] would have an effect on this server.
+    private boolean canRefuse(SqlProbe.Facts facts) {
+        return facts.outputPlugins() != null
+                && !facts.outputPluginDefaults()
+                && !autoConf.setsAny(Set.of(DecodingGate.PARAMETER));
     }
 
     /// @see io.tamada.ha.port.PostgresFacts#slotsAhead

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Which consumers of a primary's logical slots wait for its synchronous standbys.
 ///
@@ -45,6 +46,11 @@ record Consumers(List<String> waiting, List<String> ahead) {
                     }
                 });
         return new Consumers(List.copyOf(waiting), List.copyOf(ahead));
+    }
+
+    /// Returns the slots that are ahead if the server serves them as a standby, where none waits.
+    List<String> aheadInRecovery() {
+        return Stream.concat(waiting.stream(), ahead.stream()).sorted().toList();
     }
 
     private static boolean isEnough(String standbySlots, RequiredStandbys required) {

@@ -17,6 +17,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.config.Configuration;
+import io.tamada.pg.config.file.AutoConf;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
@@ -94,7 +95,7 @@ public final class Replication {
         check = new CopyCheck(background, settings, data, sql, logins, actions);
         source = new ReplicationSource(data, programs, role, configuration, callbacks);
         commits = new WaitingCommits(background, sql, checkpointer, actions, CommitRelease::pause);
-        consumers = new ConsumerWatch(background, sql, configuration::passOver);
+        consumers = new ConsumerWatch(background, sql, new AutoConf(data), configuration::passOver);
         names =
                 new SynchronousNames(
                         time,
@@ -123,6 +124,7 @@ public final class Replication {
 
     /// Takes note of a probe that the server has answered.
     public void answered(SqlProbe.Facts facts) {
+        configuration.answered(facts);
         consumers.answered(facts, ordered.cluster());
     }
 

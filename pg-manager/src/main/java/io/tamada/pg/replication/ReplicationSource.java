@@ -60,7 +60,7 @@ final class ReplicationSource {
                 return new OrderResult.NeedsRestart(
                         "changing the replication source requires a restart before PostgreSQL 13");
             }
-            edit.follow(role, recovery);
+            edit.follow(source, recovery);
             serverRole.follows(source);
             if (edit.isUnread() || !runs) {
                 edit.reload(by);
@@ -89,7 +89,7 @@ final class ReplicationSource {
                     "changing the replication source requires a restart before PostgreSQL 13");
         }
         try {
-            edit.follow(source.role(), recovery);
+            edit.follow(source, recovery);
         } catch (IOException e) {
             return new OrderResult.Failed("could not write the configuration: " + e);
         }

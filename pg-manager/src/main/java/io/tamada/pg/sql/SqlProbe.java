@@ -32,6 +32,9 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())))))\
 """;
 
+    private static final String HAS_PLUGIN_DEFAULTS =
+            "EXISTS (SELECT FROM pg_db_role_setting WHERE strpos(setconfig::text, 'output_plugin_libraries=') > 0)";
+
     /// Whether recovery has replayed every complete record that it has. Needs PostgreSQL 10.
     public static final String WAITS_FOR_WAL =
             """
@@ -60,6 +63,9 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
     /// @param controlTimeline of the latest checkpoint
     /// @param position flushed WAL of a primary; null on a standby
     /// @param standbySlots `synchronized_standby_slots`; empty before PostgreSQL 17
+    /// @param outputPlugins `output_plugin_libraries`; null if the server lacks it, and before
+    ///   PostgreSQL 17
+    /// @param outputPluginDefaults whether a role or a database has its own value of that
     /// @param receiver null when no WAL receiver runs
     /// @param withFailoverOption the slots to which `standbySlots` applies
     public record Facts(
@@ -82,6 +88,8 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             String synchronousCommit,
             boolean asynchronousDefaults,
             String standbySlots,
+            @Nullable String outputPlugins,
+            boolean outputPluginDefaults,
             String primaryConninfo,
             String restoreCommand,
             @Nullable Receiver receiver,
@@ -176,6 +184,8 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                 text(r, "sync_commit"),
                 r.getBoolean("async_defaults"),
                 text(r, "standby_slots"),
+                r.getString("plugins"),
+                r.getBoolean("plugin_defaults"),
                 text(r, "conninfo"),
                 text(r, "archive"),
                 receiver,
@@ -262,6 +272,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             current_setting('synchronous_standby_names') AS sync_names,
             current_setting('synchronous_commit') AS sync_commit,
             NOT r.standby AND %s AS async_defaults, %s AS standby_slots,
+            %s AS plugins, %s AS plugin_defaults,
             %s AS conninfo, %s AS archive,
             w.pid AS receiver_pid, %s AS receiver_status, w.received_tli,
             w.latest_end_lsn::text AS latest_end_lsn
@@ -275,6 +286,10 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                         version >= 100_000 ? ConflictingQueries.EXIST : "false",
                         HAS_COMMIT_DEFAULTS,
                         version >= 170_000 ? "current_setting('synchronized_standby_slots')" : "''",
+                        version >= 170_000
+                                ? "current_setting('output_plugin_libraries', true)"
+                                : "NULL::text",
+                        version >= 170_000 ? HAS_PLUGIN_DEFAULTS : "false",
                         conninfo,
                         archive,
                         RECEIVER_STATUS);

@@ -220,6 +220,10 @@ public final class Promotion {
     }
 
     private TaskResult promoted() {
+        if (configuration.refusesConsumers()) {
+            // After a failure, the next probe has the files rewritten.
+            boolean _ = postmaster.signal(Signal.HUP);
+        }
         role.becomesPrimary();
         configuration.changeRole(MemberRole.PRIMARY);
         changes.notifyListeners();

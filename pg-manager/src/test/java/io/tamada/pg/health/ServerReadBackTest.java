@@ -76,6 +76,26 @@ class ServerReadBackTest extends ServerFixture {
     }
 
     @Test
+    @Tag("full")
+    void aSlotWhosePluginIsNotAllowedIsReported() {
+        Map<String, Object> settings = new HashMap<>(UnpackedServer.settings("18"));
+        settings.put("parameters", parameters(Map.of("wal_level", "logical")));
+        TestServer server = server("one", settings);
+        server.bootstrap();
+        server.sql("SELECT pg_create_logical_replication_slot('feed', 'test_decoding')");
+        server.sql("SELECT pg_create_logical_replication_slot('other', 'pgoutput')");
+        ServerParts instance = server.site();
+
+        server.sql("ALTER SYSTEM SET output_plugin_libraries = wal2json, pgoutput");
+        server.sql("SELECT pg_reload_conf()");
+        assertThat(await(server, instance, "output_plugin_not_allowed"))
+                .contains("slot feed", "does not list test_decoding");
+
+        server.sql("ALTER ROLE repl SET output_plugin_libraries = test_decoding");
+        await(server, instance);
+    }
+
+    @Test
     void theTrustRulesOfInitdbAreReportedUnlessTheUserHasNamedThem() throws IOException {
         TestServer server = server("one");
         server.section.remove("pg_hba");

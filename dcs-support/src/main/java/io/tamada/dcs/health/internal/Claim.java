@@ -94,7 +94,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                 : new Claim(
                         id,
                         false,
-                        "the consumers of %s do not wait for the standbys, which needs PostgreSQL 17, a synchronous mode, the slot option failover and synchronized_standby_slots"
+                        "the consumers of %s can get commits that no standby has; to prevent that takes PostgreSQL 17.11 or 18.6, a synchronous mode, the slot option failover, synchronized_standby_slots, and no ALTER SYSTEM, ROLE or DATABASE for output_plugin_libraries"
                                 .formatted(ahead));
     }
 

@@ -124,8 +124,17 @@ public final class ConfigFiles {
         if (recovery != null && version.atLeast(120_000)) {
             text.append("\n# recovery\n");
             recoveryLines(text, recovery, data.hasStandbySignal());
+            DecodingGate gate = new DecodingGate(data);
+            if (gate.isClosed()) {
+                text.append(gate.inclusion(settings.get().configDir)).append('\n');
+            }
         }
         return write(conf(), text.toString().getBytes(StandardCharsets.UTF_8), before);
+    }
+
+    /// Whether `postgresql.conf` was written while the [DecodingGate] was closed.
+    public boolean includesDecodingGate() {
+        return lines(conf()).contains(new DecodingGate(data).inclusion(settings.get().configDir));
     }
 
     private void recoveryLines(StringBuilder text, RecoverySettings recovery, boolean standby)

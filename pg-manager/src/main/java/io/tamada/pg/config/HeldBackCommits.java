@@ -1,0 +1,96 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.limits.Input;
+import io.tamada.ha.model.Upstream;
+import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.config.file.DecodingGate;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.Programs;
+import io.tamada.pg.format.SlotState;
+import io.tamada.pg.sql.SqlProbe;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a former primary from sending logical consumers the commits that no standby has confirmed.
+///
+/// PostgreSQL ignores `synchronized_standby_slots` in recovery. So such a server refuses them until
+/// it is promoted again or gets an upstream, which it does only on the leader's history.
+final class HeldBackCommits {
+
+    private final DataDirectory data;
+    private final ConfigFiles files;
+    private final Programs programs;
+    private final DecodingGate gate;
+
+    /// Whether the running server was seen without a slot whose consumer waits for standbys.
+    private volatile boolean needless;
+
+    HeldBackCommits(DataDirectory data, ConfigFiles files, Programs programs) {
+        this.data = data;
+        this.files = files;
+        this.programs = programs;
+        gate = new DecodingGate(data);
+    }
+
+    /// Called before `postgresql.conf` is written for the start of a standby.
+    ///
+    /// @param upstream null if it is the one in the files
+    /// @param control null if it could not be read
+    void beforeStart(
+            Content content, @Nullable Upstream upstream, ControlFile.@Nullable Read control)
+            throws IOException, InterruptedException {
+        needless = false;
+        boolean wasPrimary = control == null || control.control().state().wasPrimary();
+        boolean holdsBack =
+                (upstream == null || upstream.isNone())
+                        && content.version().atLeast(170_000)
+                        && (gate.isClosed()
+                                || (upstream != null
+                                        && wasPrimary
+                                        && hasLogicalSlot()
+                                        && consumersWait(content)));
+        if (holdsBack && programs.hasParameter(DecodingGate.PARAMETER)) {
+            gate.close();
+        } else {
+            gate.open();
+        }
+    }
+
+    /// Called before `postgresql.conf` is written for the running server.
+    ///
+    /// @param follows whether it is given an upstream
+    void beforeRewrite(boolean follows) throws IOException {
+        if (follows || needless) {
+            gate.open();
+        }
+    }
+
+    /// Takes note of a probe.
+    ///
+    /// @return true if the server refuses consumers without need, until its files are rewritten
+    boolean answered(SqlProbe.Facts facts) {
+        needless =
+                "".equals(facts.outputPlugins())
+                        && (!facts.standby() || facts.withFailoverOption().isEmpty())
+                        && files.includesDecodingGate();
+        return needless;
+    }
+
+    private boolean hasLogicalSlot() throws IOException {
+        for (Path slot : DataDirectory.entries(data.file("pg_replslot"))) {
+            Path state = slot.resolve("state");
+            if (Files.exists(state) && new SlotState(Input.storedBytes(state)).isLogical()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean consumersWait(Content content) throws IOException, InterruptedException {
+        return content.parameters().values().containsKey(StandbySlots.NAME)
+                || !programs.configured(files.conf(), StandbySlots.NAME).isEmpty();
+    }
+}
