@@ -32,6 +32,7 @@ import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.timeline.TargetTimeline;
@@ -183,6 +184,7 @@ public final class Configuration implements AutoCloseable {
             MemberRole as, @Nullable RecoverySettings recovery, boolean isStandby)
             throws IOException, InterruptedException {
         try (ConfigEdit _ = edit()) {
+            contents.serverRuns(PgVersion.UNKNOWN);
             ControlFile.Read read = recovery == null ? null : control.readAll(Binaries.QUICK);
             Content content = contents.of(as, recovery != null, read);
             if (recovery != null && !isStandby && recovery.endsByItself()) {
@@ -204,6 +206,7 @@ public final class Configuration implements AutoCloseable {
     /// Writes only the parameters. Keeps the recovery settings left by a bootstrap script.
     public Parameters writeAsLeft() throws IOException, InterruptedException {
         try (ConfigEdit _ = edit()) {
+            contents.serverRuns(PgVersion.UNKNOWN);
             Content content = contents.of(MemberRole.REPLICA, true);
             heldBack.beforeStart(content, null, null);
             // The WAL may require higher limits than the server had at the time of the backup.
@@ -375,7 +378,14 @@ public final class Configuration implements AutoCloseable {
 
     /// Takes note of a probe that the server has answered.
     public void answered(SqlProbe.Facts facts) {
-        if (heldBack.answered(facts)) {
+        PgVersion version = new PgVersion(facts.version());
+        contents.serverRuns(version);
+        Content content = writer.written();
+        boolean otherRelease =
+                content != null
+                        && content.version().major() == version.major()
+                        && !content.version().equals(version);
+        if (heldBack.answered(facts) || otherRelease) {
             state.requestRewrite();
         }
     }

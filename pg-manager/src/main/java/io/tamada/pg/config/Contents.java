@@ -38,6 +38,9 @@ final class Contents {
     private final SyncSetting sync;
     private final ConfigReport report;
 
+    /// The version of the running server; unknown until it has answered.
+    private volatile PgVersion running = PgVersion.UNKNOWN;
+
     Contents(
             Supplier<ServerSettings> current,
             ConfigFiles files,
@@ -59,6 +62,13 @@ final class Contents {
         this.report = report;
     }
 
+    /// A server keeps its minor release until it restarts, whichever binaries are installed.
+    ///
+    /// @param version unknown before a start
+    void serverRuns(PgVersion version) {
+        running = version;
+    }
+
     Content of(MemberRole role, boolean standby) throws IOException, InterruptedException {
         return of(role, standby, standby ? controlFile.recent(CONTROL_WAIT) : null);
     }
@@ -68,7 +78,9 @@ final class Contents {
             throws IOException, InterruptedException {
         ServerSettings settings = current.get();
         ClusterSettings cluster = ordered.cluster();
-        PgVersion version = programs.version();
+        PgVersion seen = running;
+        PgVersion installed = programs.version();
+        PgVersion version = seen.major() == installed.major() ? seen : installed;
         Verdict verdict = trials.verdict(role);
         ConfigPlan.Write choice =
                 verdict == null

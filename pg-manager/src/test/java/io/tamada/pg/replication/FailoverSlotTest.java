@@ -10,6 +10,7 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
+import io.tamada.pg.Scripts;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
@@ -154,6 +155,29 @@ class FailoverSlotTest extends ServerFixture {
         two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
 
         awaitStandbySlots(two, MemberName.RESERVED);
+    }
+
+    @Test
+    void theMinorReleaseOfTheRunningServerDecidesWhetherConsumersWait() {
+        Object programs = Objects.requireNonNull(UnpackedServer.settings("17").get("bin_dir"));
+        String postgres =
+                Scripts.write(
+                                folder,
+                                "postgres",
+                                """
+                                test "$1" = --version || exec '%s/postgres' "$@"
+                                echo 'postgres (PostgreSQL) 17.6'
+                                """
+                                        .formatted(programs))
+                        .toString();
+        TestServer one =
+                server("one", Map.of("bin_dir", programs, "bin_name", Map.of("postgres", postgres)));
+        one.bootstrap();
+
+        one.configure(QUORUM);
+        one.apply(new PostgresOrder.SetSynchronousStandbys("ANY 1 (two)"));
+
+        awaitStandbySlots(one, "two");
     }
 
     @Test
