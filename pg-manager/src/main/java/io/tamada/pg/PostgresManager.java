@@ -240,6 +240,7 @@ public final class PostgresManager implements PostgresControl {
         return parts.dataProbe
                 .addTo(parts.probes.facts())
                 .slotRecord(parts.replication.slotRecord())
+                .outdatedSlots(parts.replication.outdatedSlots())
                 .lastUpstream(parts.lastUpstream.current())
                 .hostFault(parts.hostFaults.current(time.nanos()))
                 .build();

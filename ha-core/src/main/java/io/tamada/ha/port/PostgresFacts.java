@@ -23,6 +23,7 @@ public final class PostgresFacts {
     private final boolean commitsWait;
     private final boolean asynchronousDefaults;
     private final @Nullable List<String> slotsAhead;
+    private final List<String> outdatedSlots;
     private final boolean recoveryConflict;
     private final @Nullable HostFault hostFault;
     private final boolean copied;
@@ -43,6 +44,7 @@ public final class PostgresFacts {
         commitsWait = b.commitsWait;
         asynchronousDefaults = b.asynchronousDefaults;
         slotsAhead = b.slotsAhead;
+        outdatedSlots = b.outdatedSlots;
         recoveryConflict = b.recoveryConflict;
         hostFault = b.hostFault;
         copied = b.copied;
@@ -71,6 +73,7 @@ public final class PostgresFacts {
                 .commitsWait(commitsWait)
                 .asynchronousDefaults(asynchronousDefaults)
                 .slotsAhead(slotsAhead)
+                .outdatedSlots(outdatedSlots)
                 .hostFault(hostFault)
                 .recoveryConflict(recoveryConflict)
                 .copied(copied)
@@ -127,6 +130,12 @@ public final class PostgresFacts {
     /// if the server was not last seen as a primary.
     public @Nullable List<String> slotsAhead() {
         return slotsAhead;
+    }
+
+    /// Returns a standby's copies of logical slots that only a new copy can bring up to date. They
+    /// stay until then, because a promotion could still use them.
+    public List<String> outdatedSlots() {
+        return outdatedSlots;
     }
 
     /// Returns what keeps the agent from reading the state of the data or from starting the server;
@@ -197,6 +206,7 @@ public final class PostgresFacts {
                 commitsWait,
                 asynchronousDefaults,
                 slotsAhead,
+                outdatedSlots,
                 recoveryConflict,
                 hostFault,
                 copied,
@@ -234,6 +244,7 @@ public final class PostgresFacts {
         private boolean commitsWait;
         private boolean asynchronousDefaults;
         private @Nullable List<String> slotsAhead;
+        private List<String> outdatedSlots = List.of();
         private boolean recoveryConflict;
         private @Nullable HostFault hostFault;
         private boolean copied;
@@ -284,6 +295,11 @@ public final class PostgresFacts {
 
         public Builder slotsAhead(@Nullable List<String> value) {
             slotsAhead = value == null ? null : List.copyOf(value);
+            return this;
+        }
+
+        public Builder outdatedSlots(List<String> value) {
+            outdatedSlots = List.copyOf(value);
             return this;
         }
 

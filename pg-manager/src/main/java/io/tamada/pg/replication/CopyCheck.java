@@ -18,6 +18,7 @@ import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.sql.SqlProbe;
 import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +63,12 @@ final class CopyCheck {
     /// The unverified copies at the last probe.
     private List<String> unverified = List.of();
 
+    /// The copies whose option `failover` differs from that of the leader's slot.
+    private final Set<String> otherFailover = new HashSet<>();
+
+    private volatile boolean synchronizes;
+    private volatile List<String> outdated = List.of();
+
     CopyCheck(
             Background background,
             Supplier<ServerSettings> settings,
@@ -74,6 +82,28 @@ final class CopyCheck {
         this.logins = logins;
         this.actions = actions;
         rechecks = background.job("logical-slot-copies");
+    }
+
+    /// Takes note of a probe. Without `sync_replication_slots`, a copy that PostgreSQL has made can
+    /// be neither advanced nor dropped.
+    ///
+    /// @param permanent the slots that every member should have
+    synchronized void answered(SqlProbe.Facts facts, List<String> permanent) {
+        synchronizes = facts.synchronizesSlots();
+        otherFailover.retainAll(facts.standby() ? facts.slots().keySet() : Set.of());
+        outdated =
+                !facts.standby() || synchronizes
+                        ? List.of()
+                        : permanent.stream()
+                                .filter(name ->
+                                        facts.slots().get(name) instanceof SlotFacts slot
+                                                && (slot.synced() || otherFailover.contains(name)))
+                                .toList();
+    }
+
+    /// @see io.tamada.ha.port.PostgresFacts#outdatedSlots
+    List<String> outdated() {
+        return outdated;
     }
 
     /// @see CopyProof#marked
@@ -102,6 +132,7 @@ final class CopyCheck {
 
     synchronized void copied(Collection<String> names) {
         proof = proof.copied(names);
+        otherFailover.removeAll(names);
     }
 
     synchronized OrderResult prove(PostgresOrder.ProveSlots order) {
@@ -178,26 +209,29 @@ final class CopyCheck {
                 && leader != null
                 && !verified.isEmpty()) {
             int version = standby.server().version();
-            String columns =
-                    version >= 170_000
-                            ? "two_phase, failover"
-                            : version >= 140_000 ? "two_phase" : "false";
             String feedback = feedbackSlot;
-            rechecks.poll(RECHECK_INTERVAL, () -> recheck(leader, feedback, verified, columns));
+            rechecks.poll(RECHECK_INTERVAL, () -> recheck(leader, feedback, verified, version));
         }
     }
 
-    private void recheck(Upstream leader, String feedback, Set<String> verified, String columns)
+    /// A copy with another `two_phase` would decode wrongly, and one that PostgreSQL is to replace
+    /// is in its way. Any other still works until it has been copied again.
+    private void recheck(Upstream leader, String feedback, Set<String> verified, int version)
             throws SQLException {
         ServerAddress address = RecoverySettings.address(leader, settings.get());
         if (address == null) {
             return;
         }
-        Map<String, String> own = ofOwnSlots(columns);
-        Map<String, String> leaders = new HashMap<>();
+        String failover = version >= 170_000 ? "failover" : "false";
+        String essential =
+                synchronizes ? "two_phase, failover" : version >= 140_000 ? "two_phase" : "false";
+        Map<String, String> own = ofOwnSlots(essential);
+        Map<String, String> ownFailover = ofOwnSlots(failover);
+        Map<String, String> leaders;
+        Map<String, String> leadersFailover;
         try (RemoteSession primary = logins.open(logins.asRewind(address))) {
-            primary.rows(OF_LOGICAL_SLOTS.formatted(columns) + " AND NOT pg_is_in_recovery()")
-                    .forEach(row -> leaders.put(row.text(0), row.text(1)));
+            leaders = ofLeadersSlots(primary, essential);
+            leadersFailover = ofLeadersSlots(primary, failover);
             if (!leaders.isEmpty()
                     && primary.rows(RETAINED).stream()
                             .noneMatch(row -> row.text(0).equals(feedback))) {
@@ -210,6 +244,21 @@ final class CopyCheck {
         for (SlotStep.Drop drop : SlotChanges.ofOutdatedCopies(verified, own, leaders)) {
             ReplicationSlots.dropCopy(actions, sql::one, drop);
         }
+        differInFailover(SlotChanges.differing(verified, ownFailover, leadersFailover));
+    }
+
+    /// A slot that has been copied since the comparison is no longer verified.
+    private synchronized void differInFailover(List<String> names) {
+        otherFailover.clear();
+        names.stream().filter(proof.verified()::contains).forEach(otherFailover::add);
+    }
+
+    private static Map<String, String> ofLeadersSlots(RemoteSession primary, String columns)
+            throws SQLException {
+        Map<String, String> values = new HashMap<>();
+        primary.rows(OF_LOGICAL_SLOTS.formatted(columns) + " AND NOT pg_is_in_recovery()")
+                .forEach(row -> values.put(row.text(0), row.text(1)));
+        return values;
     }
 
     private synchronized void feedbackLapsed(Upstream leader) {

@@ -7,6 +7,7 @@ import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
@@ -126,6 +127,12 @@ public final class Replication {
     public void answered(SqlProbe.Facts facts) {
         configuration.answered(facts);
         consumers.answered(facts, ordered.cluster());
+        check.answered(facts, SlotNames.logical(ordered.cluster()));
+    }
+
+    /// See [io.tamada.ha.port.PostgresFacts#outdatedSlots].
+    public List<String> outdatedSlots() {
+        return check.outdated();
     }
 
     /// See [io.tamada.ha.port.PostgresFacts#slotsAhead].

@@ -77,11 +77,18 @@ public final class SlotChanges {
     /// @param leaders the same of the leader
     public static List<SlotStep.Drop> ofOutdatedCopies(
             Set<String> verified, Map<String, String> own, Map<String, String> leaders) {
+        return differing(verified, own, leaders).stream()
+                .map(name -> new SlotStep.Drop(name, Reason.OTHER_OPTIONS))
+                .toList();
+    }
+
+    /// Returns the verified copies whose options differ from the leader's, in order.
+    static List<String> differing(
+            Set<String> verified, Map<String, String> own, Map<String, String> leaders) {
         return verified.stream()
                 .filter(name -> own.containsKey(name) && leaders.containsKey(name))
                 .filter(name -> !Objects.equals(own.get(name), leaders.get(name)))
                 .sorted()
-                .map(name -> new SlotStep.Drop(name, Reason.OTHER_OPTIONS))
                 .toList();
     }
 

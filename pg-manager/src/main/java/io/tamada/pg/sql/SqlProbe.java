@@ -63,6 +63,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
     /// @param controlTimeline of the latest checkpoint
     /// @param position flushed WAL of a primary; null on a standby
     /// @param standbySlots `synchronized_standby_slots`; empty before PostgreSQL 17
+    /// @param synchronizesSlots `sync_replication_slots`
     /// @param outputPlugins `output_plugin_libraries`; null if the server lacks it, and before
     ///   PostgreSQL 17
     /// @param outputPluginDefaults whether a role or a database has its own value of that
@@ -88,6 +89,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             String synchronousCommit,
             boolean asynchronousDefaults,
             String standbySlots,
+            boolean synchronizesSlots,
             @Nullable String outputPlugins,
             boolean outputPluginDefaults,
             String primaryConninfo,
@@ -184,6 +186,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                 text(r, "sync_commit"),
                 r.getBoolean("async_defaults"),
                 text(r, "standby_slots"),
+                r.getBoolean("syncs_slots"),
                 r.getString("plugins"),
                 r.getBoolean("plugin_defaults"),
                 text(r, "conninfo"),
@@ -272,7 +275,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             current_setting('synchronous_standby_names') AS sync_names,
             current_setting('synchronous_commit') AS sync_commit,
             NOT r.standby AND %s AS async_defaults, %s AS standby_slots,
-            %s AS plugins, %s AS plugin_defaults,
+            %s AS syncs_slots, %s AS plugins, %s AS plugin_defaults,
             %s AS conninfo, %s AS archive,
             w.pid AS receiver_pid, %s AS receiver_status, w.received_tli,
             w.latest_end_lsn::text AS latest_end_lsn
@@ -286,6 +289,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                         version >= 100_000 ? ConflictingQueries.EXIST : "false",
                         HAS_COMMIT_DEFAULTS,
                         version >= 170_000 ? "current_setting('synchronized_standby_slots')" : "''",
+                        version >= 170_000 ? "current_setting('sync_replication_slots')::bool" : "false",
                         version >= 170_000
                                 ? "current_setting('output_plugin_libraries', true)"
                                 : "NULL::text",

@@ -268,7 +268,7 @@ class FailoverSlotTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"17", "19"})
-    void aCopyWithOtherOptionsThanTheLeadersSlotIsDroppedExceptInAPause(String version) {
+    void aCopyWithAnotherTwoPhaseThanTheLeadersSlotIsDroppedExceptInAPause(String version) {
         TestServer one = member("one", version, false);
         TestServer two = member("two", version, false);
         one.bootstrap(two);
@@ -278,7 +278,7 @@ class FailoverSlotTest extends ServerFixture {
         // Keeps the catalog rows that the copy needs.
         one.sql("SELECT pg_copy_logical_replication_slot('feed', 'other')");
         one.sql("SELECT pg_drop_replication_slot('feed')");
-        createSlot(one, true);
+        one.sql("SELECT pg_create_logical_replication_slot('feed', 'test_decoding', twophase => true)");
         two.await(
                 "the proof",
                 _ -> {
