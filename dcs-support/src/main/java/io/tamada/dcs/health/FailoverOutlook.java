@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// @param objections for each member other than the leader, what speaks against it
 /// @param slotsAhead the logical slots whose consumers could be ahead of the new leader, and would
 ///   then skip its first changes without an error; also if that is unknown
+/// @param slotsMissing the permanent logical slots of which a candidate has no verified copy
 /// @param doubt why it is unknown whether the new leader would have all commits; empty if it is
 ///   known
 /// @param shortcomings why a candidate could not serve the applications as the leader does; empty
@@ -51,6 +52,7 @@ public record FailoverOutlook(
         String obstacle,
         Map<String, List<Objection>> objections,
         List<String> slotsAhead,
+        List<String> slotsMissing,
         String doubt,
         String shortcomings) {
 
@@ -60,6 +62,7 @@ public record FailoverOutlook(
     public FailoverOutlook {
         candidates = List.copyOf(candidates);
         slotsAhead = List.copyOf(slotsAhead);
+        slotsMissing = List.copyOf(slotsMissing);
         objections = Collections.unmodifiableMap(new TreeMap<>(objections));
     }
 
@@ -87,7 +90,7 @@ public record FailoverOutlook(
         List<String> others = candidates.subList(1, candidates.size());
         String loss =
                 mayLoseCommits ? " and could lose the latest commits" : " and lose no commits";
-        return "A failover would promote %s%s%s%s%s"
+        return "A failover would promote %s%s%s%s%s%s"
                 .formatted(
                         candidates.getFirst(),
                         others.isEmpty() ? "" : " (or " + String.join(", ", others) + ")",
@@ -95,6 +98,10 @@ public record FailoverOutlook(
                                 ? loss
                                 : "; whether it would keep all commits is unknown: " + doubt,
                         shortcomings.isEmpty() ? "" : "; but " + shortcomings,
+                        slotsMissing.isEmpty()
+                                ? ""
+                                : "; it could lose the logical slots %s, of which a candidate has no verified copy"
+                                        .formatted(slotsMissing),
                         slotsAhead.isEmpty()
                                 ? ""
                                 : "; the consumers of the logical slots %s could skip changes without an error"
@@ -144,6 +151,7 @@ public record FailoverOutlook(
                     obstacle,
                     objections,
                     Claim.slotsAhead(facts),
+                    List.of(),
                     "",
                     "");
         }
@@ -154,6 +162,11 @@ public record FailoverOutlook(
                 "",
                 objections,
                 Claim.slotsAhead(facts),
+                eligible.stream()
+                        .flatMap(name -> facts.report(name).observed().slotsMissing().stream())
+                        .distinct()
+                        .sorted()
+                        .toList(),
                 commits.holds() == null ? commits.observation() : "",
                 Shortcomings.of(facts, eligible));
     }
@@ -328,6 +341,7 @@ public record FailoverOutlook(
         out.put("candidates", candidates);
         out.put("may_lose_commits", mayLoseCommits);
         out.put("slots_ahead", slotsAhead);
+        out.put("slots_missing", slotsMissing);
         out.put("message", sentence());
         out.put("objections", against);
         return out;

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param synchronousCommit the setting of a primary
 /// @param asynchronousCommit the roles and databases for which a default weakens that setting
 /// @param slotsAhead see [io.tamada.ha.port.PostgresFacts#slotsAhead]
+/// @param slotsMissing the permanent logical slots of which a standby has no verified, current copy
 /// @param accessVersion an opaque text that changes with the access rules and the members' roles
 /// @param archives whether the running server archives WAL as a primary, or would
 /// @param offersTls the same for the offer of TLS to clients
@@ -34,6 +35,7 @@ public record MemberObservations(
         @Nullable String synchronousCommit,
         @Nullable List<String> asynchronousCommit,
         @Nullable List<String> slotsAhead,
+        List<String> slotsMissing,
         @Nullable String accessVersion,
         @Nullable Boolean archives,
         @Nullable Boolean offersTls,
@@ -74,6 +76,7 @@ public record MemberObservations(
                                 ? texts(scopes)
                                 : null)
                 .slotsAhead(in.get("slots_ahead") instanceof List<?> slots ? texts(slots) : null)
+                .slotsMissing(texts(in.get("slots_missing")))
                 .accessVersion(text(in.get("access_version")))
                 .archives(flag(in.get("archives")))
                 .offersTls(flag(in.get("offers_tls")))
@@ -110,6 +113,7 @@ public record MemberObservations(
         out.put("synchronous_commit", synchronousCommit);
         out.put("asynchronous_commit", asynchronousCommit);
         out.put("slots_ahead", slotsAhead);
+        out.put("slots_missing", slotsMissing.isEmpty() ? null : slotsMissing);
         out.put("access_version", accessVersion);
         out.put("archives", archives);
         out.put("offers_tls", offersTls);
@@ -194,6 +198,7 @@ public record MemberObservations(
                 .synchronousCommit(synchronousCommit)
                 .asynchronousCommit(asynchronousCommit)
                 .slotsAhead(slotsAhead)
+                .slotsMissing(slotsMissing)
                 .accessVersion(accessVersion)
                 .archives(archives)
                 .offersTls(offersTls)
@@ -215,6 +220,7 @@ public record MemberObservations(
         private @Nullable String synchronousCommit;
         private @Nullable List<String> asynchronousCommit;
         private @Nullable List<String> slotsAhead;
+        private List<String> slotsMissing = List.of();
         private @Nullable String accessVersion;
         private @Nullable Boolean archives;
         private @Nullable Boolean offersTls;
@@ -248,6 +254,11 @@ public record MemberObservations(
 
         public Builder slotsAhead(@Nullable List<String> value) {
             slotsAhead = value;
+            return this;
+        }
+
+        public Builder slotsMissing(List<String> value) {
+            slotsMissing = value;
             return this;
         }
 
@@ -322,6 +333,7 @@ public record MemberObservations(
                     synchronousCommit,
                     asynchronousCommit,
                     slotsAhead,
+                    slotsMissing,
                     accessVersion,
                     archives,
                     offersTls,

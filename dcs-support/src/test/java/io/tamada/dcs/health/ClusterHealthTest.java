@@ -374,6 +374,7 @@ class ClusterHealthTest {
         config.put("synchronous_mode", true);
         config.put("slots", Map.of("feed", Map.of("database", "app", "plugin", "pgoutput")));
         view.sync(SyncState.of(A, List.of(C), 0));
+        listsFeed();
         observes("on", "");
         assertThat(expect(State.HEALTHY).failover().sentence())
                 .contains("lose no commits", "[feed] could skip changes");
@@ -381,6 +382,30 @@ class ClusterHealthTest {
         assertThat(expect(State.HEALTHY).failover().slotsAhead()).containsExactly("capture");
         primary(A, "'tamada': {'observed': {'slots_ahead': []}}");
         assertThat(expect(State.HEALTHY).failover().sentence()).doesNotContain("consumers");
+    }
+
+    private void listsFeed() {
+        view.status(
+                new ClusterStatus(Lsn.of(END), Map.of("feed", Lsn.of(END)), Set.of("a", "b", "c")));
+    }
+
+    @Test
+    void aNewLogicalSlotIsNamedUntilTheDcsListsItAndEveryCandidateHasIt() {
+        config.put("synchronous_mode", true);
+        config.put("slots", Map.of("feed", Map.of("database", "app", "plugin", "pgoutput")));
+        view.sync(SyncState.of(A, List.of(C), 0));
+        primary(A, "'tamada': {'observed': {'slots_ahead': []}}");
+        String lacks =
+                "'replication_state': 'streaming', 'tamada': {'observed': {'slots_missing': ['feed']}}";
+        standby(B, END, lacks);
+        assertThat(expect(State.HEALTHY).failover().sentence()).contains("[feed] could skip");
+
+        listsFeed();
+        assertThat(expect(State.HEALTHY).failover().sentence()).doesNotContain("[feed]");
+
+        standby(C, END, lacks);
+        assertThat(expect(State.HEALTHY).failover().sentence())
+                .contains("could lose the logical slots [feed]");
     }
 
     private void voters(boolean... heard) {

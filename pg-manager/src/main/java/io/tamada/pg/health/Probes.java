@@ -155,6 +155,7 @@ public final class Probes {
         return readBack.observations(isPrimary && !answers.hasAsynchronousDefaults()).toBuilder()
                 .backlog(replay.backlog())
                 .slotsAhead(answers.slotsAhead())
+                .slotsMissing(answers.slotsMissing())
                 .build();
     }
 }

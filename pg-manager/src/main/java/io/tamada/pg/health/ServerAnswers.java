@@ -42,6 +42,7 @@ public final class ServerAnswers {
     private volatile boolean recoveryConflict;
     private volatile boolean bypassesGate;
     private volatile Lsn redo = Lsn.ZERO;
+    private volatile List<String> slotsMissing = List.of();
 
     private final Supplier<ServerSettings> settings;
     private final DataDirectory data;
@@ -97,7 +98,12 @@ public final class ServerAnswers {
         redo = facts.redo();
         bypassesGate = facts.standby() && bypassesGate(restoreCommand(facts));
         checkpointer.sessionHas(facts.synchronousStandbyNames());
-        return facts.standby() ? standby(facts) : primary(facts);
+        LocalPostgres seen = facts.standby() ? standby(facts) : primary(facts);
+        slotsMissing =
+                seen instanceof LocalPostgres.Standby standby
+                        ? replication.missingCopies(standby)
+                        : List.of();
+        return seen;
     }
 
     /// Whether the server has loaded its files since the last call, whoever told it to.
@@ -115,6 +121,11 @@ public final class ServerAnswers {
     /// See [io.tamada.ha.port.PostgresFacts#slotsAhead].
     @Nullable List<String> slotsAhead() {
         return replication.slotsAhead();
+    }
+
+    /// Returns the [Replication#missingCopies] as of the last probe that was answered.
+    List<String> slotsMissing() {
+        return slotsMissing;
     }
 
     /// Whether the last probe that was answered found replay waiting for a query.

@@ -135,6 +135,18 @@ public final class Replication {
         return check.outdated();
     }
 
+    /// Returns the permanent logical slots of which a standby has no verified, current copy.
+    public List<String> missingCopies(LocalPostgres.Standby standby) {
+        Map<String, SlotFacts> here = standby.server().slots();
+        return SlotNames.logical(ordered.cluster()).stream()
+                .filter(name ->
+                        !(here.get(name) instanceof SlotFacts slot)
+                                || slot.lost()
+                                || slot.unproven()
+                                || check.outdated().contains(name))
+                .toList();
+    }
+
     /// See [io.tamada.ha.port.PostgresFacts#slotsAhead].
     public @Nullable List<String> slotsAhead() {
         return consumers.ahead();

@@ -78,16 +78,33 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
         return List.copyOf(claims);
     }
 
-    /// Returns the logical slots whose consumers are not known to wait for the standbys.
+    /// Returns the logical slots whose consumers are not known to be safe from skipping changes.
     public static List<String> slotsAhead(HealthFacts facts) {
-        return Objects.requireNonNullElse(
-                leader(facts).observed().slotsAhead(), SlotNames.logical(facts.settings()));
+        List<String> reported =
+                Objects.requireNonNullElse(
+                        leader(facts).observed().slotsAhead(), SlotNames.logical(facts.settings()));
+        return Stream.concat(reported.stream(), unlistedSlots(facts).stream()).distinct().toList();
+    }
+
+    /// Returns the permanent logical slots that the next primary would take for new ones.
+    private static List<String> unlistedSlots(HealthFacts facts) {
+        return SlotNames.logical(facts.settings()).stream()
+                .filter(name -> !facts.view().status().slots().containsKey(name))
+                .toList();
     }
 
     private static Claim consumersSurvive(HealthFacts facts, List<String> ahead) {
         String id = "consumers_skip_nothing";
         if (leader(facts).observed().slotsAhead() == null) {
             return new Claim(id, null, "the leader has not reported on its logical slots");
+        }
+        List<String> unlisted = unlistedSlots(facts);
+        if (!unlisted.isEmpty()) {
+            return new Claim(
+                    id,
+                    false,
+                    "the DCS does not list %s yet, so the next primary would create them anew"
+                            .formatted(unlisted));
         }
         return ahead.isEmpty()
                 ? new Claim(id, true, "logical consumers wait for the synchronous standbys")
