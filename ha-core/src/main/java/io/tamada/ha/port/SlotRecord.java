@@ -58,7 +58,8 @@ public record SlotRecord(Set<String> managed, Set<String> ofPrimary, Set<String>
                 nowExisted.add(name);
             }
             // A failover slot that is no longer declared is left to PostgreSQL and its consumer.
-            if ((managed.contains(name) && !slot.failover()) || (settings.useSlots() && declared.containsKey(name))) {
+            if ((managed.contains(name) && !slot.failover())
+                    || (settings.useSlots() && declared.containsKey(name))) {
                 nowManaged.add(name);
             } else if (postgres instanceof LocalPostgres.Primary || ofPrimary.contains(name)) {
                 nowOfPrimary.add(name);

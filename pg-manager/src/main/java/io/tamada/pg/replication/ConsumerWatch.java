@@ -48,7 +48,11 @@ final class ConsumerWatch {
     private volatile QuorumPace pace = QuorumPace.START;
 
     /// @param passOver is told the slots that are behind
-    ConsumerWatch(Background background, KeptSession sql, AutoConf autoConf, Consumer<List<String>> passOver) {
+    ConsumerWatch(
+            Background background,
+            KeptSession sql,
+            AutoConf autoConf,
+            Consumer<List<String>> passOver) {
         time = background.time();
         job = background.job("consumer-watch");
         this.sql = sql;

@@ -95,9 +95,11 @@ final class CopyCheck {
                 !facts.standby() || synchronizes
                         ? List.of()
                         : permanent.stream()
-                                .filter(name ->
-                                        facts.slots().get(name) instanceof SlotFacts slot
-                                                && (slot.synced() || otherFailover.contains(name)))
+                                .filter(name -> {
+                                    SlotFacts slot = facts.slots().get(name);
+                                    return slot != null
+                                            && (slot.synced() || otherFailover.contains(name));
+                                })
                                 .toList();
     }
 

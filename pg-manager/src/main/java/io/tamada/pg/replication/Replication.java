@@ -139,11 +139,13 @@ public final class Replication {
     public List<String> missingCopies(LocalPostgres.Standby standby) {
         Map<String, SlotFacts> here = standby.server().slots();
         return SlotNames.logical(ordered.cluster()).stream()
-                .filter(name ->
-                        !(here.get(name) instanceof SlotFacts slot)
-                                || slot.lost()
-                                || slot.unproven()
-                                || check.outdated().contains(name))
+                .filter(name -> {
+                    SlotFacts slot = here.get(name);
+                    return slot == null
+                            || slot.lost()
+                            || slot.unproven()
+                            || check.outdated().contains(name);
+                })
                 .toList();
     }
 

@@ -289,7 +289,9 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                         version >= 100_000 ? ConflictingQueries.EXIST : "false",
                         HAS_COMMIT_DEFAULTS,
                         version >= 170_000 ? "current_setting('synchronized_standby_slots')" : "''",
-                        version >= 170_000 ? "current_setting('sync_replication_slots')::bool" : "false",
+                        version >= 170_000
+                                ? "current_setting('sync_replication_slots')::bool"
+                                : "false",
                         version >= 170_000
                                 ? "current_setting('output_plugin_libraries', true)"
                                 : "NULL::text",

@@ -171,7 +171,9 @@ class FailoverSlotTest extends ServerFixture {
                                         .formatted(programs))
                         .toString();
         TestServer one =
-                server("one", Map.of("bin_dir", programs, "bin_name", Map.of("postgres", postgres)));
+                server(
+                        "one",
+                        Map.of("bin_dir", programs, "bin_name", Map.of("postgres", postgres)));
         one.bootstrap();
 
         one.configure(QUORUM);
@@ -278,7 +280,8 @@ class FailoverSlotTest extends ServerFixture {
         // Keeps the catalog rows that the copy needs.
         one.sql("SELECT pg_copy_logical_replication_slot('feed', 'other')");
         one.sql("SELECT pg_drop_replication_slot('feed')");
-        one.sql("SELECT pg_create_logical_replication_slot('feed', 'test_decoding', twophase => true)");
+        one.sql(
+                "SELECT pg_create_logical_replication_slot('feed', 'test_decoding', twophase => true)");
         two.await(
                 "the proof",
                 _ -> {

@@ -129,14 +129,17 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         return runs ? leader : null;
     }
 
-    /// Returns the slots that the leader lists in `/status` and that are missing, unusable or outdated on
-    /// this standby.
+    /// Returns the slots that the leader lists in `/status` and that are missing, unusable or
+    /// outdated on this standby.
     private Set<String> missing() {
         Set<String> names = new TreeSet<>();
         for (Map.Entry<String, SlotPlan.Wanted> e :
                 new SlotPlanner(d, view).plan().wanted().entrySet()) {
             SlotFacts here = standby.server().slots().get(e.getKey());
-            boolean usable = here != null && !here.lost() && !d.seen.facts().outdatedSlots().contains(e.getKey());
+            boolean usable =
+                    here != null
+                            && !here.lost()
+                            && !d.seen.facts().outdatedSlots().contains(e.getKey());
             if (e.getValue().definition() instanceof SlotDefinition.Logical
                     && e.getValue().position() != null
                     && !Lsn.ZERO.equals(e.getValue().position())
