@@ -142,7 +142,8 @@ final class ConsulSessions {
     /// A Consul leader renews sessions without asking the other servers, even after they have
     /// replaced it. A consistent read therefore comes first. It shows that the leader was in office
     /// during this call, so a successor starts the session's timer later than the call began. A
-    /// read after the renewal could be answered by that successor.
+    /// read after the renewal could be answered by that successor. This assumes that the local
+    /// agent does not change from the new leader to the former one between the two requests.
     SessionResult renew(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
         return switch (agent.session(session.id(), by)) {

@@ -25,7 +25,8 @@ final class HeldBackCommits {
     private final Programs programs;
     private final DecodingGate gate;
 
-    /// Whether the running server was seen without a slot whose consumer waits for standbys.
+    /// Whether the running server was seen with an upstream, or without a slot whose consumer waits
+    /// for standbys.
     private volatile boolean needless;
 
     HeldBackCommits(DataDirectory data, ConfigFiles files, Programs programs) {
@@ -74,7 +75,9 @@ final class HeldBackCommits {
     boolean answered(SqlProbe.Facts facts) {
         needless =
                 "".equals(facts.outputPlugins())
-                        && (!facts.standby() || facts.withFailoverOption().isEmpty())
+                        && (!facts.standby()
+                                || facts.receiver() != null
+                                || facts.withFailoverOption().isEmpty())
                         && files.includesDecodingGate();
         return needless;
     }

@@ -112,6 +112,8 @@ final class CopyCheck {
     synchronized Map<String, SlotFacts> marked(
             Map<String, SlotFacts> slots, Set<String> permanent, @Nullable Timeline timeline) {
         proof = proof.on(timeline);
+        // A new leader's slot may have the option of this copy.
+        otherFailover.retainAll(proof.verified());
         Map<String, SlotFacts> marked = proof.marked(slots, permanent);
         unverified =
                 marked.entrySet().stream()

@@ -205,7 +205,12 @@ public final class Replication {
                         .anyMatch(slot -> slot.definition() instanceof SlotDefinition.Logical);
         configuration.needFeedback(logical && data.hasStandbySignal());
         record.planned(plan);
-        return slots.sync(plan, record.probed(), copyFailure, by);
+        String failure = copyFailure;
+        OrderResult result = slots.sync(plan, record.probed(), failure, by);
+        List<String> outdated = check.outdated();
+        return result instanceof OrderResult.Done && failure != null && !outdated.isEmpty()
+                ? new OrderResult.Failed("could not copy " + outdated + " again: " + failure)
+                : result;
     }
 
     /// Verifies the copies of logical slots with the leader.
