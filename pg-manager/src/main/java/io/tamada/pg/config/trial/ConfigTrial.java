@@ -142,13 +142,17 @@ final class ConfigTrial {
     }
 
     private LockOuts lockOuts(ServerConfig config, ServerConfig good) throws InterruptedException {
-        if (Collections.disjoint(config.changesFrom(good), ACCESS)) {
+        if (!changesAccess(config, good)) {
             return LockOuts.NONE;
         }
         List<String> hosts = new ArrayList<>(settings.connectAddress.hosts());
         hosts.addAll(members.get());
         return LockOuts.of(
                 rules(good), rules(config), settings, hosts.stream().distinct().toList());
+    }
+
+    private static boolean changesAccess(ServerConfig config, ServerConfig good) {
+        return !Collections.disjoint(config.changesFrom(good), ACCESS);
     }
 
     private LockOuts.Rules rules(ServerConfig config) throws InterruptedException {
@@ -171,7 +175,10 @@ final class ConfigTrial {
     private TrialOutcome outcome(ServerConfig config) throws InterruptedException {
         TrialOutcome outcome = outcomes.get(config);
         if (outcome == null) {
-            outcome = TrialStart.run(settings, binaries.version(runner), config);
+            // Only the two sides of a change of access are checked for a lock-out.
+            boolean asksTls =
+                    lastGood == null || config.equals(lastGood) || changesAccess(config, lastGood);
+            outcome = TrialStart.run(settings, binaries.version(runner), config, asksTls);
             outcomes.put(config, outcome);
         }
         return outcome;

@@ -1,7 +1,6 @@
 package io.tamada.pg.config.trial;
 
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.internal.ControlledParameter;
 import io.tamada.pg.os.Command;
@@ -10,6 +9,8 @@ import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.ScratchDirectory;
 import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -131,7 +132,7 @@ final class ParameterTrial {
         try (ScratchDirectory scratch = ScratchDirectory.create("tamada-")) {
             Path directory = scratch.path();
             Path conf = directory.resolve("postgresql.conf");
-            DurableFiles.write(conf, text, DurableFiles.OWNER_ONLY);
+            Files.write(conf, text.getBytes(StandardCharsets.UTF_8));
             // With -C, postgres reads its configuration and exits without starting.
             CommandResult result =
                     runner.run(

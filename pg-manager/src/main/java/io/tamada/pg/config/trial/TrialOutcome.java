@@ -11,7 +11,7 @@ public sealed interface TrialOutcome {
 
     /// @param warnings what PostgreSQL accepted with a warning, such as an invalid value for a
     ///   parameter of a library
-    /// @param tlsOff whether the server would refuse TLS
+    /// @param tlsOff whether the server is known to refuse TLS
     record Passed(List<String> warnings, boolean tlsOff) implements TrialOutcome {}
 
     record Failed(String reason) implements TrialOutcome {

@@ -107,20 +107,23 @@ final class TrialStart {
     }
 
     /// @param version that of the binaries, even if the data has another
-    static TrialOutcome run(ServerSettings settings, PgVersion version, ServerConfig config)
+    /// @param asksTls whether to spend another run on [TrialOutcome.Passed#tlsOff]
+    static TrialOutcome run(
+            ServerSettings settings, PgVersion version, ServerConfig config, boolean asksTls)
             throws InterruptedException {
         if (!version.isKnown()) {
             return new TrialOutcome.NotRun(
                     "could not run " + new Binaries(() -> settings).path("postgres"));
         }
         try (ScratchDirectory scratch = ScratchDirectory.create("tamada-trial-")) {
-            return new TrialStart(settings, version, scratch.path()).run(config);
+            return new TrialStart(settings, version, scratch.path()).run(config, asksTls);
         } catch (IOException e) {
             return new TrialOutcome.NotRun(e.toString());
         }
     }
 
-    private TrialOutcome run(ServerConfig config) throws IOException, InterruptedException {
+    private TrialOutcome run(ServerConfig config, boolean asksTls)
+            throws IOException, InterruptedException {
         prepareData();
         Path hba = rules(files.hba(), "hba_file", config.hba(), config);
         Path ident = rules(files.ident(), "ident_file", config.ident(), config);
@@ -158,7 +161,12 @@ final class TrialStart {
             case TrialOutcome.Passed(List<String> warnings, boolean tlsOff) ->
                     new TrialOutcome.Passed(
                             warnings,
-                            tlsOff || postgres(options, "-C", "ssl").out().strip().equals("off"));
+                            tlsOff
+                                    || (asksTls
+                                            && postgres(options, "-C", "ssl")
+                                                    .out()
+                                                    .strip()
+                                                    .equals("off")));
             case TrialOutcome.NotRun _ -> outcome;
         };
     }

@@ -515,12 +515,14 @@ class ConfigurationTrialTest extends ServerFixture {
         PgVersion version = new Binaries(() -> other).version(new CommandRunner());
         ServerConfig plain = new ServerConfig(Map.of(), null, null, null);
 
-        assertThat(TrialStart.run(other, version, plain)).isInstanceOf(TrialOutcome.Passed.class);
+        assertThat(TrialStart.run(other, version, plain, true))
+                .isInstanceOf(TrialOutcome.Passed.class);
         assertThat(
                         TrialStart.run(
                                 other,
                                 version,
-                                plain.with(Map.of("shared_preload_libraries", "adminpack"))))
+                                plain.with(Map.of("shared_preload_libraries", "adminpack")),
+                                true))
                 .isInstanceOfSatisfying(
                         TrialOutcome.Failed.class,
                         failed ->
