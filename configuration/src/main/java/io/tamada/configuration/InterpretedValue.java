@@ -124,7 +124,7 @@ record InterpretedValue(@Nullable Object value, @Nullable Severity severity, Str
     /// Normalizes a value to the notation that the agent's components expect.
     private static @Nullable Object normalized(Setting setting, Object value) {
         ValueType type = setting.type();
-        if (type.equals(LEVEL) && value instanceof Long number) {
+        if (value instanceof Long number && LEVEL.equals(type)) {
             return LEVELS.get(Math.clamp(Math.ceilDiv(number, 10) - 1, 0, LEVELS.size() - 1));
         }
         return switch (type) {

@@ -19,7 +19,8 @@ public record HaTimings(Duration ttl, Duration loopWait, Duration retryTimeout) 
     public static final int TTL_MIN = DynamicKeys.TTL_MIN;
 
     public HaTimings {
-        if (loopWait.plus(retryTimeout.multipliedBy(2)).compareTo(ttl) > 0) {
+        // `multipliedBy` would initialize BigDecimal, which takes 7 % of a `tamadactl list`.
+        if (loopWait.plus(retryTimeout).plus(retryTimeout).compareTo(ttl) > 0) {
             throw new IllegalArgumentException(
                     "timings: loop_wait + 2 * retry_timeout must not exceed ttl, but %s + 2 * %s > %s"
                             .formatted(
