@@ -78,6 +78,26 @@ copy_tools() {
     cp -r "$repository"/testing/{tools,harness,testkit}/target/classes/io "$1"
 }
 
+# maven_jar NAME: prints the path of a library in the local Maven repository.
+maven_jar() { find "${MAVEN_REPOSITORY:-$HOME/.m2/repository}" -name "$1-[0-9]*.jar" ! -name '*-sources.jar' ! -name '*-javadoc.jar' | sort -V | tail -n 1; }
+
+# copy_backend DIRECTORY BACKEND: copies what io.tamada.tools.Backend needs to start a server. The tool then needs TAMADA_SERVERS=DIRECTORY, and
+# DIRECTORY/* on its class path. Fails if something is not available.
+copy_backend() {
+    local name needed=(junit-jupiter-api junit-platform-commons opentest4j)
+    require_etcd
+    mkdir -p "$1/etcd/usr/bin"
+    cp "$etcd" "$1/etcd/usr/bin"
+    case $2 in
+        raft | etcd) needed=() ;;
+        zookeeper) needed+=(snappy-java) ;;
+        *) TAMADA_SERVERS=$TAMADA_SERVERS "$repository/dev/servers/install" "$2" && cp -rH "$TAMADA_SERVERS/$2" "$1" || return 1 ;;
+    esac
+    for name in "${needed[@]}"; do
+        name=$(maven_jar "$name") && [ -n "$name" ] && cp "$name" "$1" || return 1
+    done
+}
+
 # run_with_two_versions CLASS ARGUMENT...: runs a tool on a copy of the distribution, with the installed and a newer PostgreSQL.
 run_with_two_versions() {
     local programs
@@ -115,6 +135,17 @@ make_runtime() {
         perl -ni -e 'next if /^security\.provider\.\d+=(XMLDSig|SunPCSC|JdkSASL|SunPKCS11)$/; s/^security\.provider\.\K\d+/++$number/e; print' \
             "$1/conf/security/java.security" &&
         "$1/bin/java" -XX:+UseSerialGC -Xshare:dump -Xlog:disable -Xlog:all=error:stderr
+}
+
+# add_class_lists DIRECTORY: puts the input of libexec/make-cache.sh into this copy of the distribution. Fails if the tools are not built or
+# PostgreSQL is missing, and exits if the recording fails. No two recordings are the same, so the lists are kept with the build.
+add_class_lists() {
+    local lists
+    lists=$repository/dist/target/classes-$(cat "$1"/lib/*.jar "$JAVA_HOME/release" | cksum | cut -d' ' -f1)
+    if [ ! -s "$lists/classes.lst" ] && [ -d "$repository/testing/tools/target/classes" ] && find_postgresql; then
+        "$repository/dev/release/class-list" "$1" "$lists" || exit
+    fi
+    [ -s "$lists/classes.lst" ] && command install -m 0644 "$lists"/*.lst "$1/lib/"
 }
 
 # Sets `mirror` to the URL of the Debian mirror in this host's package sources.

@@ -35,6 +35,10 @@
       <artifactId>tamada-ctl-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-node</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 public final class AcknowledgedWrites implements AutoCloseable {
 
     /// Created when the cluster is bootstrapped.
-    static final String TABLE = "public.written";
+    public static final String TABLE = "public.written";
 
     private static final Duration PAUSE = Duration.ofMillis(20);
 

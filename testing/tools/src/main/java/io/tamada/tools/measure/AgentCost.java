@@ -13,9 +13,9 @@ import java.util.Optional;
 ///
 /// @param seconds the CPU time so far
 /// @param megabytes the current resident memory
-record AgentCost(double seconds, double megabytes) {
+public record AgentCost(double seconds, double megabytes) {
 
-    static AgentCost of(Member member) throws IOException {
+    public static AgentCost of(Member member) throws IOException {
         List<ProcessHandle> own = new ArrayList<>(member.processes());
         own.removeAll(member.serverProcesses());
         double seconds = 0;

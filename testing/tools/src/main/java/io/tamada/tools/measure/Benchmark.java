@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Runs the same scenarios on Patroni and Tamada clusters, and prints a comparison table.
@@ -65,7 +66,9 @@ public final class Benchmark {
         int runs = Integer.parseInt(flags.value("runs").orElse("1"));
         for (int run = 1; run <= runs && !Thread.interrupted(); run++) {
             if (flags.has("busy")) {
-                benchmark.busy(Integer.parseInt(flags.value("wal").orElse("250")));
+                benchmark.busy(
+                        Integer.parseInt(flags.value("wal").orElse("250")),
+                        Pattern.compile(flags.value("rows").orElse("")));
                 continue;
             }
             if (Stream.of("idle", "requests", "recovery", "handover", "failover", "dcs")
@@ -124,7 +127,7 @@ public final class Benchmark {
         return flags.list("parts").isEmpty() || flags.list("parts").contains(part);
     }
 
-    private void busy(int walMegabytes) throws InterruptedException {
+    private void busy(int walMegabytes, Pattern rows) throws InterruptedException {
         for (Contender contender : contenders) {
             try (BusyTrial trial =
                     new BusyTrial(
@@ -133,7 +136,7 @@ public final class Benchmark {
                             programs,
                             screen,
                             walMegabytes)) {
-                trial.run();
+                trial.run(rows);
             } catch (StepFailed | IOException | SQLException | AssertionError e) {
                 failed(contender, e);
             }
@@ -318,10 +321,7 @@ public final class Benchmark {
     }
 
     private String report(Flags flags) {
-        StringBuilder text = new StringBuilder();
-        flags.given().stream()
-                .filter(each -> each.startsWith("fact="))
-                .forEach(fact -> text.append("* ").append(fact.substring(5)).append('\n'));
+        StringBuilder text = new StringBuilder(flags.facts());
         text.append("* Replication, the same for all columns: ")
                 .append(
                         flags.has("busy")

@@ -18,8 +18,10 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /// Measures everyday events on a busy database with the settings of the three-member sample. The
@@ -82,7 +84,8 @@ final class BusyTrial implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
-    void run() throws IOException, InterruptedException, SQLException {
+    /// @param rows selects the events by their rows of the table
+    void run(Pattern rows) throws IOException, InterruptedException, SQLException {
         screen.title(contender.title() + ": busy database");
         cluster.start();
         cluster.awaitHealthy();
@@ -92,19 +95,21 @@ final class BusyTrial implements AutoCloseable {
         cluster.members().forEach(member -> writers.add(Writers.start(member, writers.size())));
         workload.start(() -> Sql.connectToPrimary(cluster.members()));
 
-        measure(
+        Map<Measure, Event> events = new EnumMap<>(Measure.class);
+        events.put(
                 Measure.BUSY_SWITCHOVER,
                 primary ->
                         Cluster.askForSwitchover(
                                 primary, cluster.membersExcept(primary).getFirst()));
-        measure(
+        events.put(
                 Measure.BUSY_AGENT_STOPPED,
                 primary -> {
                     primary.stop();
                     primary.start();
                 });
-        measure(Measure.BUSY_RESTART, primary -> Thread.startVirtualThread(() -> restart(primary)));
-        measure(
+        events.put(
+                Measure.BUSY_RESTART, primary -> Thread.startVirtualThread(() -> restart(primary)));
+        events.put(
                 Measure.BUSY_BACKEND_KILLED,
                 primary ->
                         ProcessHandle.of(
@@ -112,11 +117,18 @@ final class BusyTrial implements AutoCloseable {
                                                 primary.query(
                                                         "SELECT pid FROM pg_stat_activity WHERE query LIKE 'UPDATE account%' LIMIT 1")))
                                 .ifPresent(ProcessHandle::destroyForcibly));
-        Member lost =
-                measure(
-                        Measure.BUSY_HOST_LOST,
-                        primary -> Signals.send("STOP", primary.processes()));
-        rejoin(lost);
+        events.put(Measure.BUSY_HOST_LOST, primary -> Signals.send("STOP", primary.processes()));
+        events.keySet().removeIf(row -> !rows.matcher(row.text()).find());
+        for (Map.Entry<Measure, Event> event : events.entrySet()) {
+            if (event.getKey() == Measure.BUSY_BACKEND_KILLED) {
+                // Not earlier, because for Patroni this is also the timeout of a planned restart.
+                cluster.configure(Map.of("primary_start_timeout", 0));
+            }
+            Member former = measure(event.getKey(), event.getValue());
+            if (event.getKey() == Measure.BUSY_HOST_LOST) {
+                rejoin(former);
+            }
+        }
         contender.measured(Measure.BUSY_LOST, Writers.lost(writers, cluster).size());
     }
 

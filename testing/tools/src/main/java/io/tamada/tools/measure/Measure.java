@@ -6,7 +6,10 @@ enum Measure {
     BUSY_SWITCHOVER("switchover", "s", Budget.ratioAtMost(1 / 4.0, "1/4")),
     BUSY_AGENT_STOPPED("primary's agent stopped", "s", Budget.ratioAtMost(1 / 4.0, "1/4")),
     BUSY_RESTART("primary restarted", "s", Budget.ratioAtMost(1, "1")),
-    BUSY_BACKEND_KILLED("backend killed", "s", Budget.ratioAtMost(1 / 5.0, "1/5")),
+    BUSY_BACKEND_KILLED(
+            "backend killed, both with `primary_start_timeout: 0`",
+            "s",
+            Budget.ratioAtMost(1, "1")),
     BUSY_HOST_LOST("primary's host lost", "s", Budget.atMost(6, "`ttl` + 1 s")),
     BUSY_REJOINED("that host started again, until all stream", "s", Budget.ratioAtMost(1, "1")),
     BUSY_LOST("acknowledged rows lost", "rows", Budget.atMost(0, "0")),
@@ -62,7 +65,6 @@ enum Measure {
     QUORUM_AGENT_KILLED("… the primary's agent is killed and restarted", "s"),
     QUORUM_LOST("… acknowledged rows lost", "rows", Budget.atMost(0, "0")),
     STORE_GONE("DCS frozen for 40 s, with `failsafe_mode`: write gap", "s"),
-    FIRST_WRITE("first start: until the first write", "s", Budget.ratioAtMost(1, "1")),
     STREAMING("first start: until two standbys stream", "s"),
     ENGINE_MARGIN("last write before lease expiry: primary cut off from etcd", "s"),
     GUARD_MARGIN("… agent frozen", "s"),
@@ -73,8 +75,7 @@ enum Measure {
     REPLICA_TIME("idle replica's agent: CPU time per minute", "ms"),
     STORE_REQUESTS("DCS requests per minute, three idle members", "", Budget.ratioAtMost(1, "1")),
     REST_RATE("`GET /primary` per second, 64 connections", "", Budget.ratioAtLeast(15)),
-    REST_SLOWEST("… 99th percentile latency", "ms"),
-    LIST("the command `list`", "s", Budget.ratioAtMost(0.7, "0.7"));
+    REST_SLOWEST("… 99th percentile latency", "ms");
 
     private final String text;
     private final String unit;

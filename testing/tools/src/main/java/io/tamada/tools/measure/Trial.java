@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /// One cluster of a contender, and the scenarios that run on it.
 final class Trial implements AutoCloseable {
@@ -43,7 +42,6 @@ final class Trial implements AutoCloseable {
 
     private static final Duration STORE_GONE = Duration.ofSeconds(40);
     private static final int REST_SECONDS = 5;
-    private static final int LISTS = 5;
     private static final int REPEATS = 3;
 
     /// How long pgbench dirties buffers before each switchover.
@@ -113,7 +111,6 @@ final class Trial implements AutoCloseable {
                 () -> writers.stream().anyMatch(writer -> writer.count() > 0));
         screen.await("two standbys stream", TIMEOUT, this::isWhole);
         contender.measured(Measure.STREAMING, seconds(System.nanoTime() - began));
-        contender.measured(Measure.FIRST_WRITE, seconds(acknowledged(writers)[0] - began));
         stopWriting();
     }
 
@@ -175,26 +172,6 @@ final class Trial implements AutoCloseable {
         contender.measured(Measure.REST_SLOWEST, load.slowestMillis());
         if (load.failures() > 0) {
             screen.say(load.failures() + " requests failed");
-        }
-        cluster.ctl("list");
-        screen.await("the class cache of list is ready", TIMEOUT, this::isListPrepared);
-        for (int i = 0; i < LISTS; i++) {
-            long began = System.nanoTime();
-            cluster.ctl("list");
-            contender.measured(Measure.LIST, seconds(System.nanoTime() - began));
-        }
-    }
-
-    /// `tamadactl` creates its class cache in the background.
-    private boolean isListPrepared() {
-        Path libraries = contender.software().ctl().resolveSibling("../lib").normalize();
-        if (!Files.isDirectory(libraries)) {
-            return true;
-        }
-        try (Stream<Path> files = Files.list(libraries)) {
-            return files.noneMatch(file -> file.toString().endsWith(".making"));
-        } catch (IOException e) {
-            return false;
         }
     }
 
