@@ -1,11 +1,12 @@
 package io.tamada.tools.demo;
 
+import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
-import io.tamada.harness.Host;
 import io.tamada.harness.Member;
 import io.tamada.harness.Software;
-import io.tamada.tools.EtcdStore;
+import io.tamada.harness.Timings;
+import io.tamada.tools.Backend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,12 +16,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
-/// Lists the classes that agents use to bootstrap, clone and switch over, and those of `tamadactl`,
-/// on the embedded DCS and on etcd. Started by the script `dev/release/class-list`.
+/// Lists the classes that agents and `tamadactl` use for a bootstrap and the everyday commands, on
+/// each backend. Started by the script `dev/release/class-list`.
 @NullMarked
 public final class ClassList {
 
     private static final String OPTIONS = "TAMADA_JAVA_OPTS";
+
+    /// Without caches, a busy build host can stall an agent for many seconds.
+    private static final Timings PATIENT = new Timings(60, 1, 20);
 
     /// A line that starts with @ refers to classes, which must come before it.
     private static final Comparator<String> ORDER =
@@ -33,48 +37,82 @@ public final class ClassList {
     private ClassList() {}
 
     /// @param arguments the directory for the clusters and the lists, the distribution, the
-    ///   PostgreSQL binary directory, etcd
+    ///   PostgreSQL binary directory, and the backends
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path folder = Path.of(arguments[0]);
-        Software tamada = Software.tamada(Path.of(arguments[1]));
-        Path postgres = Path.of(arguments[2]);
+        Path distribution = Path.of(arguments[1]);
         ClassList lists = new ClassList();
-        lists.record(new ClusterBuilder(folder.resolve("raft"), tamada, postgres));
-        lists.record(
-                new ClusterBuilder(folder.resolve("etcd"), tamada, postgres)
-                        .dcs(new EtcdStore(folder, arguments[3], Host.LOOPBACK)));
+        for (String name : List.of(arguments).subList(3, arguments.length)) {
+            Backend backend = Backend.named(name);
+            ClusterBuilder builder =
+                    new ClusterBuilder(
+                            folder.resolve(name),
+                            Software.tamada(distribution),
+                            Path.of(arguments[2]));
+            try (Backend.Server server = backend.start(folder.resolve("servers"), distribution)) {
+                lists.record(server.host(builder, Cluster.SCOPE), backend == Backend.RAFT);
+            }
+        }
         Files.write(folder.resolve("classes.lst"), lists.ofAgent);
         Files.write(folder.resolve("ctl-classes.lst"), lists.ofCtl);
         System.exit(0);
     }
 
-    private void record(ClusterBuilder builder) throws IOException, InterruptedException {
+    /// @param everything whether to run the commands that add no classes of a backend
+    private void record(ClusterBuilder builder, boolean everything)
+            throws IOException, InterruptedException {
         List<Member> members;
         try (Cluster cluster =
                 builder.members(2)
+                        .timings(PATIENT)
                         .dynamic("{synchronous_mode: quorum, failsafe_mode: quorum}")
                         .environment(OPTIONS, "-XX:DumpLoadedClassList=agent.lst")
                         .onBuild(built ->
                                 Runtime.getRuntime().addShutdownHook(new Thread(built::close)))
                         .start()) {
             cluster.awaitSynchronousStandby();
-            Member primary = cluster.awaitPrimary();
-            cluster.switchOver(primary, cluster.membersExcept(primary).getFirst());
-            cluster.awaitHealthy();
             members = cluster.members();
-            Path list = members.getFirst().folder().resolve("ctl.lst");
-            // With an AOT option, the launcher records no cache of its own.
-            members.getFirst()
-                    .environment()
-                    .put(OPTIONS, "-XX:-AOTClassLinking -XX:DumpLoadedClassList=" + list);
-            cluster.ctl("list");
-            read(list, ofCtl);
+            run(cluster, "list");
+            run(cluster, "edit-config", "--force", "--pg", "work_mem=5MB");
+            run(cluster, "switchover", "--force");
+            cluster.awaitHealthy();
+            run(
+                    cluster,
+                    "reinit",
+                    Cluster.SCOPE,
+                    cluster.standbys().getFirst().name(),
+                    "--force",
+                    "--wait");
+            if (everything) {
+                run(cluster, "--help");
+                run(
+                        cluster,
+                        "query",
+                        "--username",
+                        Account.APPLICATION.user(),
+                        "--dbname",
+                        "postgres",
+                        "--command",
+                        "SELECT 1");
+                run(cluster, "pause", "--wait");
+                run(cluster, "resume", "--wait");
+            }
             // A JVM completes its list when it exits.
             members.forEach(Member::stop);
         }
         for (Member member : members) {
             read(member.folder().resolve("agent.lst"), ofAgent);
         }
+    }
+
+    private void run(Cluster cluster, String... command) throws IOException, InterruptedException {
+        Member first = cluster.members().getFirst();
+        Path list = first.folder().resolve("ctl.lst");
+        // With an AOT option, the launcher records no cache of its own.
+        first.environment().put(OPTIONS, "-XX:-AOTClassLinking -XX:DumpLoadedClassList=" + list);
+        first.environment().put("PGPASSWORD", Account.APPLICATION.password());
+        cluster.ctl(command);
+        read(list, ofCtl);
     }
 
     private static void read(Path list, Set<String> lines) throws IOException {
