@@ -37,7 +37,7 @@ class StandaloneJarsTest {
     void aClusterFailsOver(String backend) throws Exception {
         copy("agent-cli", "ctl-cli", "dcs-" + backend);
         Path ctl = command("ctl", "java -jar tamada-ctl-cli-*-standalone.jar");
-        Software withJar = new Software(command("jar", fromReadme("java -jar ")), ctl);
+        Software withJar = new Software(command("jar", fromReadme("java -X")), ctl);
         Software withClassPath =
                 new Software(
                         command(
@@ -74,7 +74,7 @@ class StandaloneJarsTest {
         Member member = clusters.in(folder).members(1).build().members().getFirst();
         Software software =
                 new Software(
-                        command("jar", fromReadme("java -jar ")),
+                        command("jar", fromReadme("java -X")),
                         command("ctl", "java -jar tamada-ctl-cli-*-standalone.jar"));
         member.start(software);
         member.awaitAgentExit();
