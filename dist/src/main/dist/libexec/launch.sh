@@ -72,7 +72,7 @@ launch() {
         -XX:AsyncDeflationInterval=10000 -XX:ServiceThreadCleanupInterval=10000"
     # shellcheck disable=SC2086 # TAMADA_JAVA_OPTS, `diagnostic` and `own_options` are lists
     become "$java_home/bin/java" \
-        -XX:+UseSerialGC "-Xmx$heap" -Xms8m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25 -XX:TieredStopAtLevel=1 \
+        -XX:+UseSerialGC ${heap:+"-Xmx$heap"} -Xms8m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25 -XX:TieredStopAtLevel=1 \
         -Xss256k -XX:ReservedCodeCacheSize=24m -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError \
         -XX:TrimNativeHeapInterval=60000 -XX:NewRatio=5 $diagnostic \
         --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dsun.net.inetaddr.ttl=1 \
@@ -87,7 +87,9 @@ launch() {
 launch_tool() {
     own_options='-Xms32m -Xmn24m -XX:CompileThresholdScaling=10 -Djdk.reflect.useNativeAccessorOnly=true'
     [ -z "$cache" ] || own_options="$own_options -Xlog:aot=off,cds=off:stderr"
-    launch io.tamada.ctl.CtlMain 80m "$@"
+    # `query` holds a whole result, so it gets the JVM's own limit: a quarter of the memory of the host or the container.
+    case " $* " in *" query "*) heap= ;; *) heap=80m ;; esac
+    launch io.tamada.ctl.CtlMain "$heap" "$@"
 }
 
 # become COMMAND...: replaces this process with the command. As PID 1, in a container without an init, it runs the command as a

@@ -186,6 +186,17 @@ class LauncherTest {
         return Files.readAllLines(folder.resolve("calls"));
     }
 
+    /// A result of 6 MB does not fit into the heap of the other commands.
+    @Test
+    void onlyQueryHasNoHeapLimitOfItsOwn() throws Exception {
+        startsOf("history");
+
+        assertThat(startsOf("-c", "ctl.yml", "query", "-c", "TABLE big"))
+                .satisfiesExactly(
+                        history -> assertThat(history).contains("-Xmx80m"),
+                        query -> assertThat(query).doesNotContain("-Xmx"));
+    }
+
     /// Each JVM takes about 100 MB.
     @Test
     void theFirstListIsRepeatedToLeaveACacheWithOneJvmAtATime() throws Exception {
