@@ -187,7 +187,7 @@ record Layout(String prefix, boolean endpoints) {
         Revision revision =
                 text.isEmpty()
                         ? Revision.of(object.version())
-                        : new Revision(
+                        : Revision.ofContent(
                                 UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8))
                                         .toString());
         return new Entry(key, text, revision, null);

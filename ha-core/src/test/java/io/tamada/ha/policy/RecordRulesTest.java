@@ -377,6 +377,24 @@ class RecordRulesTest {
     }
 
     @Test
+    void a_revision_of_the_content_that_returns_is_no_sign_of_a_restore() {
+        ConfigDocument running = ConfigDocument.of(Map.of("ttl", 30));
+        ConfigDocument paused = running.with("pause", true);
+        ClusterView resumed = ofContent(running);
+
+        ClusterRecord record = ClusterRecord.of(resumed).seeing(ofContent(paused), false);
+
+        assertThat(record.supersedesConfig(resumed, paused)).isFalse();
+        assertThat(record.shown()).isEqualTo(ClusterRecord.of(resumed).shown());
+    }
+
+    private static ClusterView ofContent(ConfigDocument config) {
+        return given().view.toBuilder()
+                .config(new Versioned<>(config, Revision.ofContent(config.root().toString())))
+                .build();
+    }
+
+    @Test
     void the_record_that_others_read_does_not_depend_on_the_text_of_the_configuration() {
         assertThat(ClusterRecord.of(withSecret("one", 5)).shown())
                 .isEqualTo(ClusterRecord.of(withSecret("two", 5)).shown());

@@ -1,6 +1,5 @@
 package io.tamada.pg.timeline;
 
-import io.tamada.pg.format.WalEnd;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
@@ -8,6 +7,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.data.StagedSegment;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.WalEnd;
 import io.tamada.pg.format.WalFiles;
 import io.tamada.pg.format.WalSegment;
 import java.io.IOException;

@@ -66,7 +66,8 @@ class IncompleteRecordTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aStandbyThatHasConfirmedWalAfterTheRecordReportsTheGapUntilItIsFilled(boolean inLastPage) throws Exception {
+    void aStandbyThatHasConfirmedWalAfterTheRecordReportsTheGapUntilItIsFilled(boolean inLastPage)
+            throws Exception {
         TestServer one = server("one", Map.of());
         TestServer two = server("two", Map.of());
         TestServer three = server("three", Map.of());

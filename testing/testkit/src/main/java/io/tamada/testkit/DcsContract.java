@@ -420,6 +420,17 @@ public abstract class DcsContract {
                     .isEqualTo(new Versioned<>(config(2L).document(), second));
         }
 
+        /// The members would take the earlier revision for a restore, and undo the write.
+        @Test
+        void an_earlier_value_gets_a_new_revision_or_one_of_its_content()
+                throws InterruptedException {
+            DistributedConfigStore store = open(A);
+            Revision first = write(store, config(1L));
+            write(store, config(2L));
+            Revision again = write(store, config(1L));
+            assertThat(again.isOfContent() || !again.equals(first)).isTrue();
+        }
+
         @Test
         void the_first_revision_of_a_key_guards_like_any_other() throws InterruptedException {
             DistributedConfigStore store = open(A);

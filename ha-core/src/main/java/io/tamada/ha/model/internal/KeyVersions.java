@@ -17,6 +17,9 @@ public record KeyVersions(String current, List<String> replaced) {
     /// A write that only another member has seen.
     private static final KeyVersions LATER = new KeyVersions("later", List.of());
 
+    /// Stands for a revision of the content, with which a restore cannot be told from a write.
+    private static final String UNCOUNTED = "uncounted";
+
     private static final int REPLACED_MAX = 32;
 
     public KeyVersions {
@@ -26,7 +29,9 @@ public record KeyVersions(String current, List<String> replaced) {
     static KeyVersions of(Revision revision, int hash) {
         return revision.equals(ClusterView.ABSENT)
                 ? NONE
-                : new KeyVersions(revision + digest(hash), List.of());
+                : new KeyVersions(
+                        (revision.isOfContent() ? UNCOUNTED : revision.value()) + digest(hash),
+                        List.of());
     }
 
     /// Another DCS has the same revisions for other values. Few bits suffice to tell them apart.
@@ -61,7 +66,7 @@ public record KeyVersions(String current, List<String> replaced) {
 
     /// A key that is created again may repeat its revisions, so a deletion ends the list.
     KeyVersions followedBy(KeyVersions next) {
-        if (next.current.isEmpty() || current.isEmpty()) {
+        if (next.current.isEmpty() || current.isEmpty() || next.current.startsWith(UNCOUNTED)) {
             return next;
         }
         return new KeyVersions(
