@@ -45,11 +45,17 @@ sealed interface Answer {
         /// The leader of a standby cluster.
         STANDBY_LEADER,
         STANDBY,
+        /// A standby that holds the leader key. Its server accepts writes before it says so.
+        SUCCESSOR,
         /// Not running, or a primary that does not lead.
         OTHER;
 
         boolean isStandby() {
-            return this == STANDBY || this == STANDBY_LEADER;
+            return this == STANDBY || this == STANDBY_LEADER || this == SUCCESSOR;
+        }
+
+        boolean mayBePrimary() {
+            return !isStandby() || this == SUCCESSOR;
         }
 
         boolean leads() {

@@ -19,7 +19,12 @@ import org.jspecify.annotations.Nullable;
 final class Connector {
 
     private static final long STAGGER = Duration.ofMillis(500).toNanos();
-    private static final long RETRY = Duration.ofMillis(200).toNanos();
+
+    /// The pause after an outage doubles from the first to the longest: a promotion is usually
+    /// about to end.
+    private static final long RETRY_FIRST = Duration.ofMillis(25).toNanos();
+
+    private static final long RETRY_LONGEST = Duration.ofMillis(200).toNanos();
     private static final long RETRY_REFUSED = Duration.ofSeconds(5).toNanos();
 
     /// How long to wait for the first answers of the REST APIs, at most.
@@ -37,7 +42,7 @@ final class Connector {
     private final Map<Candidate, Failure> failures = new LinkedHashMap<>();
     private volatile boolean stuck;
 
-    private record Failure(SQLException cause, long at) {}
+    private record Failure(SQLException cause, long at, long pause) {}
 
     Connector(ClusterWatcher watcher, ConnectionSettings settings, Duration timeout) {
         this.watcher = watcher;
@@ -107,7 +112,7 @@ final class Connector {
                     attempt.cancel();
                     throw new SQLException("The server is a former primary", Failures.NOT_NOW);
                 } catch (SQLException e) {
-                    failures.put(candidate, new Failure(e, System.nanoTime()));
+                    failures.put(candidate, new Failure(e, System.nanoTime(), pause(candidate, e)));
                 }
             }
         }
@@ -153,9 +158,15 @@ final class Connector {
 
     private boolean isDue(Candidate candidate, long now) {
         Failure failure = failures.get(candidate);
-        return failure == null
-                || now - failure.at()
-                        >= (Failures.isOutage(failure.cause()) ? RETRY : RETRY_REFUSED);
+        return failure == null || now - failure.at() >= failure.pause();
+    }
+
+    private long pause(Candidate candidate, SQLException cause) {
+        Failure before = failures.get(candidate);
+        if (!Failures.isOutage(cause)) {
+            return RETRY_REFUSED;
+        }
+        return before == null ? RETRY_FIRST : Math.min(2 * before.pause(), RETRY_LONGEST);
     }
 
     private long sinceFailure(Candidate candidate, long now) {

@@ -37,7 +37,8 @@ final class MemberApi {
     private record Response(boolean ok, Json body) {}
 
     /// @param lagLimits the limits to check if the member is a standby
-    Report status(Set<Long> lagLimits) throws IOException {
+    /// @param urgent whether a primary is being waited for
+    Report status(Set<Long> lagLimits, boolean urgent) throws IOException {
         long askedAt = System.nanoTime();
         Response response = get("/primary");
         Json body = response.body();
@@ -46,6 +47,9 @@ final class MemberApi {
             throw new IOException("the response is not the status of a Tamada or Patroni member");
         }
         Role role = role(response);
+        if (urgent && role == Role.STANDBY && isSuccessor(body)) {
+            role = Role.SUCCESSOR;
+        }
         Map<Long, Boolean> servesReads = new HashMap<>();
         for (long limit : lagLimits) {
             String check = limit == Target.ANY_LAG ? "/replica" : "/replica?lag=" + limit;
@@ -61,6 +65,15 @@ final class MemberApi {
                 body.at("postmaster_start_time").text(),
                 servesReads,
                 askedAt);
+    }
+
+    /// A Tamada member reports its promotion only in its next HA cycle. Patroni asks its server for
+    /// each response, and so needs no second request.
+    private boolean isSuccessor(Json status) throws IOException {
+        return status.at("tamada").at("version").text() != null
+                && !status.at("cluster_unlocked").isTrue()
+                && !"streaming".equals(status.at("replication_state").text())
+                && get("/leader").ok();
     }
 
     private static Answer.Data data(Json status) {

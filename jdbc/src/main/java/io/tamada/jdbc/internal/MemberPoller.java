@@ -118,7 +118,7 @@ final class MemberPoller {
         served = audience;
         Report report;
         try {
-            report = api.status(lagLimits);
+            report = api.status(lagLimits, urgent);
         } catch (IOException e) {
             role = Role.OTHER;
             audience.forEach(each -> each.answered(key.endpoint(), new Answer.Failure(e)));

@@ -289,7 +289,8 @@ final class Topology {
         return switch (own == null ? Role.OTHER : own.role()) {
             case LEADER -> holdsKey && laterTimeline;
             case UNVERIFIED_LEADER -> holdsKey && (laterTimeline || askedLater);
-            case STANDBY_LEADER, STANDBY, OTHER -> laterTimeline || (holdsKey && askedLater);
+            case STANDBY_LEADER, STANDBY, SUCCESSOR, OTHER ->
+                    laterTimeline || (holdsKey && askedLater);
         };
     }
 
@@ -449,7 +450,7 @@ final class Topology {
         return onlyConfirmed ? List.of() : possiblePrimaries(now);
     }
 
-    /// The last known servers, without those that report being standbys.
+    /// The last known servers, without the standbys that are not being promoted.
     private List<Candidate> possiblePrimaries(long now) {
         long minTimeline = primary == null ? 0 : primary.timeline();
         Address last = addressOf(primary);
@@ -459,7 +460,7 @@ final class Topology {
             Report report = reportOf(id, now);
             if (member.postgres() != null) {
                 published.put(member.postgres(), id);
-                if (isExcluded(id, now) || (report != null && report.role().isStandby())) {
+                if (isExcluded(id, now) || (report != null && !report.role().mayBePrimary())) {
                     unsuitable.add(member.postgres());
                 }
             }

@@ -89,6 +89,15 @@ class TopologyTest {
         assertThat(primaries()).containsExactly("a");
     }
 
+    @Test
+    void aStandbyIsTriedAsThePrimaryWhileItHoldsTheLeaderKey() {
+        healthy();
+        reports("a", Role.STANDBY, 2);
+        assertThat(primaries()).isEmpty();
+        reports("b", Role.SUCCESSOR, 2);
+        assertThat(primaries()).containsExactly("b");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "true,  LEADER,            3, true",
@@ -99,6 +108,7 @@ class TopologyTest {
         "false, UNVERIFIED_LEADER, 3, true",
         "false, UNVERIFIED_LEADER, 1, false",
         "false, OTHER,             3, false",
+        "false, SUCCESSOR,         2, false",
         "false, STANDBY,           2, false"
     })
     void onlyAConfirmedSuccessorDeposes(
