@@ -11,6 +11,7 @@ import io.tamada.client.UpgradeStatus;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.MemberFacts;
 import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.Results;
 import io.tamada.client.internal.config.ConfigEdit;
@@ -72,28 +73,29 @@ public final class MajorUpgrade {
         this.access = access;
     }
 
-    /// Has every member check itself, one after the other, so that the load stays low.
+    /// Has every member check itself, all at the same time: each works on its own server.
     public UpgradePlan check(UpgradeOptions options) {
         GroupView group = access.dcs().read();
         UpgradePlanner planning = new UpgradePlanner(group, options);
         if (planning.checkCluster()) {
-            for (MemberStatus member : group.leaderFirst()) {
-                planning.answered(
-                        member.name(),
-                        member.software() == null
-                                ? null
-                                : access.api()
-                                        .call(
-                                                member,
-                                                "POST",
-                                                "upgrade",
-                                                Map.of("bin_dir", options.binDir()),
-                                                CHECK_TIMEOUT));
+            List<MemberStatus> members = group.leaderFirst();
+            List<Optional<RestReply>> replies =
+                    MemberFacts.concurrently(members, member -> check(member, options));
+            for (int i = 0; i < members.size(); i++) {
+                planning.answered(members.get(i).name(), replies.get(i).orElse(null));
             }
             planning.assign();
         }
         planner = planning;
         return planning.summary();
+    }
+
+    /// Returns nothing for a Patroni member.
+    private Optional<RestReply> check(MemberStatus member, UpgradeOptions options) {
+        Map<String, String> body = Map.of("bin_dir", options.binDir());
+        return member.software() == null
+                ? Optional.empty()
+                : Optional.of(access.api().call(member, "POST", "upgrade", body, CHECK_TIMEOUT));
     }
 
     /// Whether the schema has failed its trial in the last [#check].
