@@ -2,11 +2,12 @@ package io.tamada.pg.sql;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PGbytea;
 
 /// A login to another server, by the JDBC driver or by libpq. No state carries over from one call
 /// to the next.
@@ -22,10 +23,11 @@ public interface RemoteSession extends AutoCloseable {
             return Objects.requireNonNullElse(get(column), "");
         }
 
-        /// Decodes a `bytea` that is not NULL.
-        public byte[] bytes(int column) {
-            String hex = text(column);
-            return HexFormat.of().parseHex(hex, "\\x".length(), hex.length());
+        /// Decodes a `bytea` that is not NULL. The driver does that four times as fast as
+        /// `HexFormat`, and commits wait for 25 MB of it in a major upgrade.
+        public byte[] bytes(int column) throws SQLException {
+            String hex = Objects.requireNonNull(get(column));
+            return PGbytea.toBytes(hex.getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 
