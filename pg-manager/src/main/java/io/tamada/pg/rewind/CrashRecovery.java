@@ -95,6 +95,9 @@ public final class CrashRecovery {
             if (Files.exists(files.conf())) {
                 argv.add("--config-file=" + files.conf());
             }
+            if (restoresEveryPage()) {
+                argv.addAll(List.of("-c", "recovery_prefetch=off"));
+            }
             // A rewind needs the old WAL, and the archive gets its share later.
             Archive.retention(programs.version())
                     .forEach((name, value) -> argv.addAll(List.of("-c", name + "=" + value)));
@@ -112,6 +115,13 @@ public final class CrashRecovery {
         } catch (IOException e) {
             return new TaskResult.Failed("could not prepare crash recovery: " + e, true);
         }
+    }
+
+    /// With full-page writes, a recovery gets each page from the WAL. Since PostgreSQL 15 it would
+    /// still prefetch a page from the disk if a second record for it follows soon after the image.
+    private boolean restoresEveryPage() throws IOException, InterruptedException {
+        return programs.version().atLeast(150_000)
+                && programs.configured(files.conf(), "full_page_writes").equals("on");
     }
 
     /// Recovers a standby that was killed. `pg_rewind` requires a clean shutdown, and cannot
