@@ -13,6 +13,8 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.SlotNames;
@@ -32,6 +34,7 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.upgrade.UpgradeStep;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,11 +71,16 @@ final class DecisionExecutor {
         Evidence evidence = seen.evidence();
         Outcome outcome = Outcome.NONE;
         switch (decision) {
-            case Decision.AskPeers(_, var asked) ->
-                    evidence =
-                            evidence.withPeers(
-                                    observer.upgrades()
-                                            .hearing(context.peers().ask(asked, peers(seen))));
+            case Decision.AskPeers(_, var asked) -> {
+                Map<MemberName, PeerAnswer> answers = ask(asked, seen);
+                if (answers == null) {
+                    // The election is over. Nothing that it has collected may outlive its view.
+                    observer.readAgain();
+                    observer.postgresChanged();
+                    return Evidence.NONE;
+                }
+                evidence = evidence.withPeers(observer.upgrades().hearing(answers));
+            }
             case Decision.AskConsent ask -> evidence = evidence.withConsents(consents(ask, seen));
             case Decision.AskVotes ask -> evidence = evidence.withConsents(votes(ask, seen));
             case Decision.Compare(_, Upstream source) -> {
@@ -251,6 +259,18 @@ final class DecisionExecutor {
     }
 
     // ---- peers
+
+    /// @return null if they were asked in an election that has ended
+    private @Nullable Map<MemberName, PeerAnswer> ask(Collection<Peer> asked, Observation seen)
+            throws InterruptedException {
+        boolean elects =
+                seen.lease() == null
+                        && seen.store() instanceof StoreAnswer.Seen(ClusterView view)
+                        && view.isLeaderless();
+        return elects
+                ? observer.electionRequests().ask(asked, peers(seen))
+                : context.peers().ask(asked, peers(seen));
+    }
 
     private Map<MemberName, Consent> consents(Decision.AskConsent ask, Observation seen)
             throws InterruptedException {

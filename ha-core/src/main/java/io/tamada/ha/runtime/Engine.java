@@ -280,6 +280,9 @@ public final class Engine {
         if (hint == Hint.MEMBERS || hint == Hint.STATUS) {
             membersChangedNanos = context.time().nanos();
         }
+        if (hint == Hint.LEADER) {
+            observer.electionRequests().leaderHint();
+        }
         switch (hint) {
             case LEADER, CONFIG, FAILOVER, SYNC, CONNECTION, OTHER ->
                     context.mailbox().post(WakeReason.STORE_CHANGED);

@@ -47,6 +47,7 @@ final class Observer {
     private final Requests requests;
     private final FailsafeVoteState voteState;
     private final UpgradeObserver upgrades;
+    private final ElectionRequests electionRequests;
 
     private volatile MemberSettings me;
     private volatile boolean leaving;
@@ -79,6 +80,7 @@ final class Observer {
         this.requests = requests;
         this.voteState = voteState;
         this.upgrades = new UpgradeObserver(context);
+        this.electionRequests = new ElectionRequests(context);
         this.deadlines = new Deadlines(context.time(), this::expiryNanos, context.watchdog());
         this.record = context.records().read();
         this.ownConfig = context.ownConfig();
@@ -312,6 +314,10 @@ final class Observer {
 
     UpgradeObserver upgrades() {
         return upgrades;
+    }
+
+    ElectionRequests electionRequests() {
+        return electionRequests;
     }
 
     Deadlines deadlines() {
