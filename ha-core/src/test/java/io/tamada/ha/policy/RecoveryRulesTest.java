@@ -11,6 +11,7 @@ import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
@@ -18,6 +19,7 @@ import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.questions.recovery.Problems;
@@ -264,6 +266,59 @@ class RecoveryRulesTest {
         given().down(ControlData.State.IN_CRASH_RECOVERY)
                 .turn()
                 .ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
+    }
+
+    /// The leader has left timeline 1 at position 512.
+    private static Given crashedBeforeFailover(@Nullable Lsn walEnd, boolean archive, int newest) {
+        Given given =
+                given().down(ControlData.State.IN_PRODUCTION)
+                        .data(
+                                new DataFacts(
+                                        Set.of(),
+                                        null,
+                                        DataFacts.Interrupted.NOTHING,
+                                        archive,
+                                        Lineage.parse("1@0/0"),
+                                        newest))
+                        .member(
+                                "b",
+                                m ->
+                                        m.timeline(Timeline.of(2))
+                                                .extra(
+                                                        MemberExtras.parse(
+                                                                Map.of(
+                                                                        "lineage",
+                                                                        "1@0/0 2@0/200#10"))))
+                        .compared(new Divergence.Undecided("the data has crashed"));
+        given.walEnd = walEnd;
+        return given;
+    }
+
+    @Test
+    void a_crashed_primary_whose_wal_the_leader_has_replays_it_and_is_compared_then() {
+        Turn turn = crashedBeforeFailover(Lsn.of(512), false, 1).turn();
+        turn.begins(Rule.START_STANDBY, new StartStandby(Upstream.none(), false, START));
+        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
+    }
+
+    @Test
+    void a_crashed_primary_recovers_by_itself_if_it_could_diverge_or_leave_its_timeline() {
+        for (Given given :
+                List.of(
+                        crashedBeforeFailover(Lsn.of(520), false, 1),
+                        crashedBeforeFailover(null, false, 1),
+                        crashedBeforeFailover(Lsn.of(512), true, 1),
+                        crashedBeforeFailover(Lsn.of(512), false, 2))) {
+            given.turn().ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
+        }
+    }
+
+    @Test
+    void a_crashed_primary_waits_for_the_promotion_that_shows_the_fork_point() {
+        crashedBeforeFailover(Lsn.of(512), false, 1)
+                .member("b", m -> m.role(MemberRole.REPLICA))
+                .turn()
+                .holds(Rule.DIVERGENCE_UNKNOWN);
     }
 
     @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A former primary returns with a commit that its successor lacks.
+/// A former primary returns with a commit that its successor lacks, or without one.
 @Tag("integration")
 class LostCommitsTest {
     private static final String INSERT = "INSERT INTO written VALUES (1)";
@@ -81,6 +81,29 @@ class LostCommitsTest {
         assertThat(saved(former)).singleElement().asString().endsWith(".unconfirmed");
     }
 
+    @Test
+    void aFormerPrimaryWhoseWalTheSuccessorHasIsNotRewound(@TempDir Path folder) throws Exception {
+        Cluster cluster = start(folder, "{synchronous_mode: true, synchronous_mode_strict: true}");
+        cluster.awaitSynchronousStandby();
+        Member former = cluster.awaitPrimary();
+        Verdicts.awaitRehearsed(cluster);
+        // Only commits write WAL from here on, and they wait for the standby.
+        for (String process : List.of("walwriter", "autovacuum launcher")) {
+            freeze(
+                    former,
+                    "SELECT pid FROM pg_stat_activity WHERE backend_type = '" + process + "'");
+        }
+        former.query(INSERT);
+        Member next = failOver(cluster, former);
+
+        Verdicts.awaitRecovery(cluster);
+        next.query(INSERT);
+        Eventually.await(
+                "both rows", () -> former.query("SELECT count(*) FROM written").equals("2"));
+        assertThat(former.log())
+                .doesNotContain("[rule=recover_in_single_user_mode]", "[rule=rewind]");
+    }
+
     private Cluster start(Path folder, String dynamic) throws IOException {
         return clusters.in(folder)
                 .members(2)
@@ -90,9 +113,11 @@ class LostCommitsTest {
     }
 
     private static void holdBackWal(Member primary) throws SQLException {
-        String sender =
-                primary.query("SELECT pid FROM pg_stat_replication WHERE state = 'streaming'");
-        Freezer.freeze(ProcessHandle.of(Long.parseLong(sender)).orElseThrow());
+        freeze(primary, "SELECT pid FROM pg_stat_replication WHERE state = 'streaming'");
+    }
+
+    private static void freeze(Member member, String pidQuery) throws SQLException {
+        Freezer.freeze(ProcessHandle.of(Long.parseLong(member.query(pidQuery))).orElseThrow());
     }
 
     private static Member failOver(Cluster cluster, Member former) throws IOException {

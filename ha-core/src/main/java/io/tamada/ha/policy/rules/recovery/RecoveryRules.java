@@ -3,16 +3,20 @@ package io.tamada.ha.policy.rules.recovery;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.HostFault;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.WalHistory.Relation;
 import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.questions.election.Candidates;
 import io.tamada.ha.policy.questions.election.LivePeers;
 import io.tamada.ha.policy.questions.election.RecordCheck;
+import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.standby.SharedHistory;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.rules.DecisionContext;
@@ -36,6 +40,10 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
 
     /// How long a demoted member waits for a new leader before it starts without one.
     private static final Duration SUCCESSION = Duration.ofSeconds(3);
+
+    /// The same after a switchover in quorum mode. A successor that has lost another standby needs
+    /// this member's position as a vote, and only a running server reports one.
+    private static final Duration SUCCESSION_BY_VOTES = Duration.ofSeconds(1);
 
     private static final Duration SOON = Duration.ofMillis(500);
     private static final Duration RETRY = Duration.ofSeconds(2);
@@ -106,7 +114,11 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         // A standby that gave up an unverified lease is a candidate, and may be the only one.
         boolean candidate = down.why() == SteppingDown.Why.LEASE_LOST && !d.seen.hasPrimaryData();
         boolean waits = leader == null ? !candidate : leader.equals(d.me());
-        if (waits && !d.hasElapsed(since, SUCCESSION)) {
+        boolean votes =
+                leader == null
+                        && down.why() == SteppingDown.Why.SWITCHOVER
+                        && Candidates.quorumActive(d, view);
+        if (waits && !d.hasElapsed(since, votes ? SUCCESSION_BY_VOTES : SUCCESSION)) {
             return d.holdFor(SOON, Rule.WAIT_FOR_SUCCESSOR);
         }
         d.memory.steppingDown = null;
@@ -260,16 +272,48 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
                 && !d.hasLasted(d.memory.agent.firstTurnNanos(), LivePeers.limit(d))) {
             return d.holdFor(SOON, Rule.WAIT_FOR_MEMBERS, starting);
         }
-        if (view.isLeaderless() && d.notYet(Rule.READ_WAL_END)) {
+        boolean compares = mayFollowUnrecovered();
+        Decision promotion = compares ? awaitPromotion() : null;
+        if (promotion != null) {
+            return promotion;
+        }
+        if ((compares || view.isLeaderless()) && d.notYet(Rule.READ_WAL_END)) {
             return d.said(new Decision.ReadWalEnd(Rule.READ_WAL_END));
         }
         d.memory.start = d.memory.start.skipsCrashRecovery(true);
-        Lsn lost = RecordCheck.lostFromDisk(d);
+        if (compares && leaderHasAllWal()) {
+            return d.pass("no single-user recovery: the leader has all local WAL");
+        }
+        Lsn lost = view.isLeaderless() ? RecordCheck.lostFromDisk(d) : null;
         if (lost != null) {
             d.warn("the data has lost WAL that it had written, up to " + lost);
             return null;
         }
         return d.begin(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
+    }
+
+    /// Single-user recovery writes a checkpoint past the fork point, and so forces a rewind of data
+    /// that may need none. Without it the server starts with no upstream, and is compared once it
+    /// has replayed its WAL. From an archive it could get the new timeline before that.
+    private boolean mayFollowUnrecovered() {
+        return d.anotherLeads(view) && !d.standbyCluster() && !d.seen.data().readsArchive();
+    }
+
+    /// The fork point is known once the leader is promoted. The wait is short, because it delays
+    /// the recovery of data that has diverged.
+    private @Nullable Decision awaitPromotion() {
+        return RewindRules.canAnswer(view, Upstreams.authority(d, view, view.leaderName()))
+                        || d.hasLasted(d.memory.waits.waiting(), SUCCESSION)
+                ? null
+                : RewindRules.waitForLeader(d);
+    }
+
+    private boolean leaderHasAllWal() {
+        Lineage mine = d.seen.data().lineage();
+        return d.outcome(Rule.READ_WAL_END) instanceof Outcome.OfWalEnd(Lsn end)
+                && mine.timeline() == Timelines.number(stopped.timeline())
+                && mine.timeline() >= d.seen.data().newestTimeline()
+                && Timelines.relationToLeader(view, mine, end) == Relation.CONTAINED;
     }
 
     /// A crashed primary must be consistent before it can be compared and rewound.

@@ -117,7 +117,7 @@ public final class RewindRules {
     /// A stopped server waits for a limited time, because a rewind would have to stop it again. It
     /// then starts without an upstream, so that it serves reads and can take over if the promotion
     /// fails.
-    private static @Nullable Decision waitForLeader(DecisionContext d) {
+    static @Nullable Decision waitForLeader(DecisionContext d) {
         String problem = "the leader is not running as a primary yet";
         d.because(UNDECIDED + problem);
         Long since = d.memory.waits.waiting();
