@@ -36,20 +36,23 @@ final class Queries {
     static Map<String, List<String>> inEachDatabase(Sql.Target server, String sql)
             throws SQLException {
         Map<String, List<String>> found = new TreeMap<>();
-        try (Connection first = Sql.open(server)) {
-            for (String database :
-                    column(
-                            first,
-                            "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1")) {
-                try (Connection connection = Sql.open(server.into(database))) {
-                    column(connection, sql)
-                            .forEach(value ->
-                                    found.computeIfAbsent(value, _ -> new ArrayList<>())
-                                            .add(database));
+        for (String database : databases(server)) {
+            try (Connection connection = Sql.open(server.into(database))) {
+                for (String value : column(connection, sql)) {
+                    found.computeIfAbsent(value, _ -> new ArrayList<>()).add(database);
                 }
             }
         }
         return found;
+    }
+
+    /// Returns the databases that accept connections.
+    static List<String> databases(Sql.Target server) throws SQLException {
+        try (Connection connection = Sql.open(server)) {
+            return column(
+                    connection,
+                    "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1");
+        }
     }
 
     static String text(Connection connection, String sql) throws SQLException {

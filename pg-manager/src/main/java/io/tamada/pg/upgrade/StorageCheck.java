@@ -3,7 +3,6 @@ package io.tamada.pg.upgrade;
 import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
-import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
@@ -20,12 +19,10 @@ import java.util.regex.Pattern;
 
 /// Checks that the directories can be exchanged, and that every volume has room for the whole plan.
 ///
-/// @param local the login to the running server
 /// @param from the major version of the data
 /// @param to the new major version
 /// @param remarks receives the findings
-record StorageCheck(
-        DataDirectory cluster, Sql.Target local, int from, int to, List<Remark> remarks) {
+record StorageCheck(DataDirectory cluster, int from, int to, List<Remark> remarks) {
     private static final String MANUALLY = "use the manual procedure";
     private static final long MEGABYTE = 1 << 20;
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
@@ -140,18 +137,12 @@ record StorageCheck(
     /// The new catalogs exist three times: as a dump, as files, and packed for the standbys. A
     /// clone and a rollback need a second copy of everything.
     ///
+    /// @param catalogs the size of the system catalogs, in bytes
     /// @param cloned whether this member is certain to be cloned
-    Space checkSpace(Connection server, boolean cloned) throws IOException, SQLException {
+    Space checkSpace(Connection server, long catalogs, boolean cloned)
+            throws IOException, SQLException {
         FileStore data = Files.getFileStore(cluster.root());
         FileStore wal = Files.getFileStore(cluster.walDirectory());
-        long catalogs =
-                Queries.inEachDatabase(
-                                local,
-                                "SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace AND relkind = 'r' AND relname <> 'pg_largeobject'")
-                        .entrySet()
-                        .stream()
-                        .mapToLong(each -> Long.parseLong(each.getKey()) * each.getValue().size())
-                        .sum();
         long needed = 3 * catalogs + 100 * MEGABYTE;
         long free = Math.min(data.getUsableSpace(), wal.getUsableSpace());
         if (free < needed) {

@@ -120,7 +120,7 @@ final class UpgradeCheck {
     MemberCheck run(@Nullable String leaderUrl) throws InterruptedException {
         checkPrograms();
         boolean runnable = remarks.isEmpty();
-        StorageCheck storage = new StorageCheck(cluster, local(), from, to, remarks);
+        StorageCheck storage = new StorageCheck(cluster, from, to, remarks);
         attempt("the directories cannot be checked", storage::checkDirectories);
         attempt("the unarchived WAL cannot be checked", this::checkSpool);
         attempt(
@@ -135,13 +135,16 @@ final class UpgradeCheck {
                             whyClone = whyClone(server, leaderUrl);
                             checkReplicaMethods();
                         }
-                        space = storage.checkSpace(server, !whyClone.isEmpty());
+                        Databases databases = Databases.read(local());
+                        space =
+                                storage.checkSpace(
+                                        server, databases.catalogBytes(), !whyClone.isEmpty());
                         checkArchiver(server, leaderUrl == null);
                         checkEncryption(server);
                         if (runnable) {
                             attempt(
                                     "a cluster of the new version cannot be created",
-                                    () -> rehearse(server, leaderUrl == null));
+                                    () -> rehearse(server, databases, leaderUrl == null));
                         }
                     }
                 });
@@ -383,7 +386,7 @@ final class UpgradeCheck {
         }
     }
 
-    private void rehearse(Connection server, boolean primary)
+    private void rehearse(Connection server, Databases databases, boolean primary)
             throws IOException, SQLException, InterruptedException {
         Volume data = Volume.at(cluster.root());
         removeScratch(actions, data);
@@ -399,7 +402,7 @@ final class UpgradeCheck {
                                     next,
                                     sockets,
                                     List.of("--shared_preload_libraries="),
-                                    () -> checkExtensions(sockets, user)));
+                                    () -> checkExtensions(databases, sockets, user)));
             progress.accept("running pg_upgrade --check");
             attempt("the data is not compatible", () -> checkData(next, user, primary));
             if (primary) {
@@ -462,7 +465,8 @@ final class UpgradeCheck {
                                 Remark.SCHEMA)));
     }
 
-    private void checkExtensions(Path sockets, String user) throws SQLException {
+    private void checkExtensions(Databases databases, Path sockets, String user)
+            throws SQLException {
         try (Connection next =
                 Sql.open(
                         logins.target(
@@ -472,12 +476,13 @@ final class UpgradeCheck {
                                 .withTimeout(Queries.TIMEOUT))) {
             List<String> available =
                     Queries.column(next, "SELECT name FROM pg_available_extensions");
-            Queries.inEachDatabase(local(), "SELECT extname FROM pg_extension")
-                    .forEach((name, databases) -> {
+            databases
+                    .extensions()
+                    .forEach((name, users) -> {
                         if (!available.contains(name)) {
                             problem(
                                     "extension " + name + " is not installed for version " + to,
-                                    "install it, or drop it in " + String.join(", ", databases));
+                                    "install it, or drop it in " + String.join(", ", users));
                         }
                     });
         }
