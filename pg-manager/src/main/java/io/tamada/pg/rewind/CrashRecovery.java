@@ -13,6 +13,7 @@ import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.DataWriters;
+import io.tamada.pg.os.HostException;
 import io.tamada.pg.server.LockFiles;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRun;
@@ -119,9 +120,13 @@ public final class CrashRecovery {
 
     /// With full-page writes, a recovery gets each page from the WAL. Since PostgreSQL 15 it would
     /// still prefetch a page from the disk if a second record for it follows soon after the image.
-    private boolean restoresEveryPage() throws IOException, InterruptedException {
-        return programs.version().atLeast(150_000)
-                && programs.configured(files.conf(), "full_page_writes").equals("on");
+    private boolean restoresEveryPage() throws InterruptedException {
+        try {
+            return programs.version().atLeast(150_000)
+                    && programs.configured(files.conf(), "full_page_writes").equals("on");
+        } catch (HostException _) {
+            return false;
+        }
     }
 
     /// Recovers a standby that was killed. `pg_rewind` requires a clean shutdown, and cannot
