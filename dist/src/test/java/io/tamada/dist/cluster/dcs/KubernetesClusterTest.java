@@ -96,6 +96,17 @@ class KubernetesClusterTest {
         assertThat(writes.lost()).isEmpty();
     }
 
+    @Test
+    void anIdleClusterStaysResumed() throws Exception {
+        cluster.ctl("pause", "--wait");
+        cluster.ctl("resume", "--wait");
+
+        Eventually.holdsFor(
+                "the pause is not written back",
+                Duration.ofSeconds(5),
+                () -> !object("endpoints/demo-config").contains("pause"));
+    }
+
     private void aLostHostIsReplaced(AcknowledgedWrites writes) throws Exception {
         Member lost = cluster.awaitPrimary();
         lost.killHost();
