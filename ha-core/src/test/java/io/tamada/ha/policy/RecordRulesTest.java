@@ -110,6 +110,30 @@ class RecordRulesTest {
     }
 
     @Test
+    void a_member_with_more_wal_is_passed_over_only_if_it_has_confirmed_nothing() {
+        for (String synchronous : List.of("a", "c")) {
+            Given standby =
+                    stopped()
+                            .config("synchronous_mode", true)
+                            .config("synchronous_mode_strict", true)
+                            .started(ClusterRecord.of(given().sync("b", synchronous, 0).view));
+            standby.turn();
+            detached(standby)
+                    .store(v -> v.member(Given.member("c").build()))
+                    .peer("c", standbyAt(1100).tag("nosync", true).tag("nofailover", true));
+            assertThat(afterTtl(standby).rules().contains(Rule.WIN_RACE))
+                    .isEqualTo(synchronous.equals("a"));
+        }
+    }
+
+    @Test
+    void the_recorded_sync_key_counts_although_the_restored_settings_are_asynchronous() {
+        Given standby = recordedAsSynchronous(false, false, given());
+        standby.turn();
+        afterTtl(detached(standby)).holds(Rule.DCS_OUTDATED).because("[b, c]");
+    }
+
+    @Test
     void a_moved_standby_does_not_succeed_a_synchronous_leader_that_may_have_committed_alone() {
         for (boolean strict : List.of(true, false)) {
             Given standby = streaming(recordedAsSynchronous(true, strict, given().without("c")));

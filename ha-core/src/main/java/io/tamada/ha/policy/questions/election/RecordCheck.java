@@ -198,18 +198,30 @@ public final class RecordCheck {
 
     /// A ballot without `/sync` passes over a member that is a little ahead and cannot be promoted.
     private static boolean mayHaveMoreCommits(Knowledge k, MemberName name) {
-        return k.seen().settings().replication().isSynchronous()
+        return wasSynchronous(k)
                 && k.seen().postgres() instanceof LocalPostgres.Standby own
                 && k.answerOf(name) instanceof Answered other
-                && !other.tags().noSync()
+                && (!other.tags().noSync() || mayHaveConfirmed(k, name))
                 && Objects.equals(other.timeline(), own.timeline())
                 && other.position().isAfter(own.position());
+    }
+
+    /// A tag shows nothing about the past.
+    private static boolean mayHaveConfirmed(Knowledge k, MemberName name) {
+        return record(k).sync().includes(name)
+                || k.storedView().sync().value().includes(name)
+                || lacksAcknowledgedWal(k);
+    }
+
+    /// The settings may come from an outdated DCS too.
+    private static boolean wasSynchronous(Knowledge k) {
+        return k.seen().settings().replication().isSynchronous() || record(k).sync().isActive();
     }
 
     private static boolean lacksAcknowledgedWal(Knowledge k) {
         ClusterRecord.Progress known = record(k).progress();
         Lsn acknowledged = known.acknowledged();
-        return k.seen().settings().replication().isSynchronous()
+        return wasSynchronous(k)
                 && k.seen().postgres() instanceof LocalPostgres.Standby own
                 && Timelines.number(own.timeline()) <= known.timeline()
                 && acknowledged != null
@@ -227,9 +239,7 @@ public final class RecordCheck {
         ClusterView view = k.storedView();
         ClusterState cluster = k.memory().cluster();
         SyncState sync = record(k).sync();
-        boolean promised =
-                k.seen().settings().replication().isSynchronous()
-                        && (view.sync().value().isActive() || sync.isActive());
+        boolean promised = wasSynchronous(k) && (view.sync().value().isActive() || sync.isActive());
         if (!k.raceLasts(k.ttl())) {
             return false;
         }
