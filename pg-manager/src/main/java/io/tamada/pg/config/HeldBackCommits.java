@@ -25,8 +25,8 @@ final class HeldBackCommits {
     private final Programs programs;
     private final DecodingGate gate;
 
-    /// Whether the running server was seen with an upstream, or without a slot whose consumer waits
-    /// for standbys.
+    /// Whether the running server was seen streaming, or without a slot whose consumer waits for
+    /// standbys.
     private volatile boolean needless;
 
     HeldBackCommits(DataDirectory data, ConfigFiles files, Programs programs) {
@@ -73,11 +73,11 @@ final class HeldBackCommits {
     ///
     /// @return true if the server refuses consumers without need, until its files are rewritten
     boolean answered(SqlProbe.Facts facts) {
+        SqlProbe.Receiver receiver = facts.receiver();
+        boolean streams = receiver != null && receiver.status().equals("streaming");
         needless =
                 "".equals(facts.outputPlugins())
-                        && (!facts.standby()
-                                || facts.receiver() != null
-                                || facts.withFailoverOption().isEmpty())
+                        && (!facts.standby() || streams || facts.withFailoverOption().isEmpty())
                         && files.includesDecodingGate();
         return needless;
     }
