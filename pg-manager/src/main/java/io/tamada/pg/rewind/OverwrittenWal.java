@@ -45,6 +45,7 @@ record OverwrittenWal(
         }
         Lsn end = own.isBefore(sourceEnd) ? own : sourceEnd;
         Lsn uncompared = null;
+        boolean first = true;
         for (WalSegment segment : wal.files()) {
             if (!segment.timeline().equals(wal.timeline())
                     || !segment.start().isBefore(end)
@@ -59,12 +60,26 @@ record OverwrittenWal(
                 uncompared = null;
             } else if (uncompared != null && offset < FIRST_RECORDS_BYTES) {
                 return new Found(new Fork(wal.timeline(), uncompared), false);
+            } else if (first && offset < FIRST_RECORDS_BYTES) {
+                // The list then says that an earlier segment is missing.
+                Lsn earlier = Lsn.of(segment.start().value() - segment.size());
+                return new Found(new Fork(wal.timeline(), earlier), true);
             } else {
                 Lsn record = segment.start().plus(recordBefore(offset, pageSize));
                 return new Found(new Fork(wal.timeline(), record), true);
             }
+            first = false;
         }
-        return null;
+        return isAheadOfPrimary(own, sourceEnd)
+                ? new Found(new Fork(wal.timeline(), sourceEnd), true)
+                : null;
+    }
+
+    /// The source is asked again, because the local server may have streamed from it meanwhile.
+    private boolean isAheadOfPrimary(Lsn own, Lsn sourceEnd) throws SQLException {
+        return own.isAfter(sourceEnd)
+                && source.checks().refusal(address) == null
+                && own.isAfter(source.history(address).position());
     }
 
     /// A standby may never receive the padding, and keeps the bytes of a recycled file there.

@@ -45,6 +45,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `one` was the primary, and `two` was promoted without its last commits.
 @Tag("integration")
@@ -254,6 +256,30 @@ class DivergedWalTest {
         assertThat(assertRowIsSaved(".lost").resolve("transactions.txt"))
                 .content()
                 .contains("The source may have the first of them");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void commitsAreSavedAlthoughTheForkIsNoLongerInTheLocalWal(int written) throws IOException {
+        writeAndSwitch(one, 2);
+        one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
+        String kept = one.sql("SELECT pg_walfile_name(pg_current_wal_lsn())");
+        one.succeed(STOP);
+        for (Path segment : one.site().data.segments().toList()) {
+            if (segment.getFileName().toString().compareTo(kept) < 0) {
+                Files.delete(segment);
+            }
+        }
+        two.succeed(STOP);
+        Files.delete(two.data().resolve("standby.signal"));
+        two.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+        writeAndSwitch(two, written);
+
+        one.succeed(reinit());
+
+        assertThat(assertRowIsSaved(".lost").resolve("transactions.txt"))
+                .content()
+                .contains("This list is incomplete");
     }
 
     @Test
