@@ -97,13 +97,7 @@ class ExistingServerTest {
     @Test
     void serversBecomeMembersWithoutARestart() throws Exception {
         List<String> started = List.of(primary.startTime(), standby.startTime());
-        Procedure roles = new Procedure(PAGE, "2. Create the roles");
-        for (Account account : Account.values()) {
-            String role = account.user() + (account == Account.REPLICATION ? " REPLICATION" : "");
-            roles.where(
-                    role + " PASSWORD '#FIXME'", role + " PASSWORD '" + account.password() + "'");
-        }
-        roles.statements(primary);
+        createRoles();
         generateConfiguration(primary);
         generateConfiguration(standby);
 
@@ -140,6 +134,7 @@ class ExistingServerTest {
     @Test
     @Tag("full")
     void aFileWithoutAModeLeavesTheServerItsSynchronousStandby() throws Exception {
+        createRoles();
         String names = "SHOW synchronous_standby_names";
         try (Connection connection = primary.connect("postgres");
                 Statement statement = connection.createStatement()) {
@@ -157,6 +152,16 @@ class ExistingServerTest {
                 () -> primary.isPrimary() && cluster.ctl("show-config").contains("ttl"));
         assertThat(cluster.ctl("show-config")).doesNotContain("synchronous_mode");
         assertThat(primary.query(names)).isEqualTo("walreceiver");
+    }
+
+    private void createRoles() throws Exception {
+        Procedure roles = new Procedure(PAGE, "2. Create the roles");
+        for (Account account : Account.values()) {
+            String role = account.user() + (account == Account.REPLICATION ? " REPLICATION" : "");
+            roles.where(
+                    role + " PASSWORD '#FIXME'", role + " PASSWORD '" + account.password() + "'");
+        }
+        roles.statements(primary);
     }
 
     private static void generateConfiguration(Member member) throws Exception {
