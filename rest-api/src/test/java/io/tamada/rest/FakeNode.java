@@ -77,7 +77,7 @@ public final class FakeNode implements HaNode {
     }
 
     /// Puts what the store says into the status, as a turn of the engine does.
-    void look() {
+    synchronized void look() {
         try {
             if (store.read(Deadline.after(time, Duration.ofSeconds(1)))
                     instanceof ReadResult.Seen(var view)) {

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads, patches and replaces the dynamic configuration. A change that introduces an invalid value
@@ -98,18 +99,31 @@ public final class ConfigEndpoint {
         }
         ConfigDocument patched = current.value().patched(patch);
         Response precheck = precheck(request, view, patched);
-        return precheck != null ? precheck : store(current, patched);
+        // A later change may be stored before this member has seen this one.
+        return precheck != null
+                ? precheck
+                : store(current, patched, later -> later.patched(patch).equals(later));
     }
 
     /// Replaces the configuration unless it has changed meanwhile.
     Response store(Versioned<ConfigDocument> current, ConfigDocument patched)
+            throws InterruptedException {
+        return store(current, patched, _ -> false);
+    }
+
+    /// @param includes whether another configuration shows the change too
+    private Response store(
+            Versioned<ConfigDocument> current,
+            ConfigDocument patched,
+            Predicate<ConfigDocument> includes)
             throws InterruptedException {
         if (patched.equals(current.value())) {
             return Response.json(200, patched.root());
         }
         return switch (store.write(
                 new DcsEntry.Config(patched), Precondition.at(current.revision()))) {
-            case WriteResult.Applied(Revision revision) -> awaitVisible(patched, revision);
+            case WriteResult.Applied(Revision revision) ->
+                    awaitVisible(patched, revision, includes);
             case WriteResult.Refused(String reason) ->
                     store.refused("configuration", current, ClusterView::config, reason);
             case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
@@ -202,7 +216,8 @@ public final class ConfigEndpoint {
             return Response.json(200, wanted.root());
         }
         return switch (store.write(new DcsEntry.Config(wanted), Precondition.whatever())) {
-            case WriteResult.Applied(Revision revision) -> awaitVisible(wanted, revision);
+            case WriteResult.Applied(Revision revision) ->
+                    awaitVisible(wanted, revision, _ -> false);
             case WriteResult.Refused(String reason) ->
                     Response.error(
                             502,
@@ -212,9 +227,13 @@ public final class ConfigEndpoint {
         };
     }
 
-    private Response awaitVisible(ConfigDocument written, Revision revision) {
+    private Response awaitVisible(
+            ConfigDocument written, Revision revision, Predicate<ConfigDocument> includes) {
         store.awaitSeen(
-                view -> view.config() != null && view.config().revision().equals(revision),
+                view ->
+                        view.config() != null
+                                && (view.config().revision().equals(revision)
+                                        || includes.test(view.config().value())),
                 VISIBILITY_TIMEOUT);
         return Response.json(200, written.root());
     }
