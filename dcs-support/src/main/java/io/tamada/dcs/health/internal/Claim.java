@@ -103,7 +103,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
             return new Claim(
                     id,
                     false,
-                    "the DCS does not list %s yet, so the next primary would create them anew"
+                    "the DCS does not list %s yet, so the next primary would create them again"
                             .formatted(unlisted));
         }
         return ahead.isEmpty()
