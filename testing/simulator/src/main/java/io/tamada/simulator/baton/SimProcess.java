@@ -4,13 +4,19 @@ import io.tamada.ha.port.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated operating system process: its threads freeze, thaw and die together.
 ///
 /// Killed threads never run again. As after `kill -9`, no `finally` runs and no lock is released.
 public final class SimProcess implements Threads {
+
+    /// The real time for which a thread outside the simulation may hold a monitor.
+    private static final Duration MONITOR_LIMIT = Duration.ofMinutes(2);
 
     private final BatonScheduler scheduler;
     private final String name;
@@ -80,6 +86,8 @@ public final class SimProcess implements Threads {
         private final int number;
         private final Thread thread;
         private final Reply<Boolean> ended = new Reply<>(scheduler);
+        private final BlockingQueue<Runnable> restOfTurn = new LinkedBlockingQueue<>(1);
+        private volatile boolean hasTurn;
         private boolean over;
 
         private SimThread(String label, int number, Runnable body) {
@@ -102,17 +110,21 @@ public final class SimProcess implements Threads {
         /// Called when the virtual thread becomes runnable.
         @Override
         public void execute(Runnable continuation) {
+            if (hasTurn) {
+                restOfTurn.add(continuation);
+                return;
+            }
             Runnable traced =
                     () -> {
                         if (dead) {
                             return;
                         }
                         if (frozen) {
-                            held.add(continuation);
+                            held.add(() -> takeTurn(continuation));
                             return;
                         }
                         scheduler.mix(number);
-                        continuation.run();
+                        takeTurn(continuation);
                     };
             if (dead) {
                 return;
@@ -121,6 +133,36 @@ public final class SimProcess implements Threads {
                 held.add(traced);
             } else {
                 scheduler.ready(traced);
+            }
+        }
+
+        /// Runs the thread until it waits or ends. It also leaves its carrier if another thread of
+        /// the JVM holds a monitor, such as one with which the JDK links a `switch`. The simulation
+        /// stands still meanwhile, or the host's load would decide its course.
+        private void takeTurn(Runnable continuation) {
+            hasTurn = true;
+            continuation.run();
+            while (isHeldUp(thread.getState())) {
+                awaitRestOfTurn().run();
+            }
+            hasTurn = false;
+        }
+
+        private static boolean isHeldUp(Thread.State state) {
+            return state == Thread.State.BLOCKED || state == Thread.State.RUNNABLE;
+        }
+
+        private Runnable awaitRestOfTurn() {
+            try {
+                Runnable rest = restOfTurn.poll(MONITOR_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+                if (rest == null) {
+                    throw new IllegalStateException(
+                            label + " needs a monitor that is held across a simulated wait");
+                }
+                return rest;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException(e);
             }
         }
 

@@ -72,6 +72,30 @@ class BatonSchedulerTest {
     }
 
     @Test
+    void timeStandsStillWhileAThreadOutsideHoldsAMonitor() throws Exception {
+        Object monitor = new Object();
+        scheduler
+                .process("p")
+                .start(
+                        "t",
+                        () -> {
+                            synchronized (monitor) {
+                                story.add("entered at " + scheduler.nowNanos());
+                            }
+                        });
+        Thread driver = Thread.ofPlatform().unstarted(() -> scheduler.runUntil(SECOND));
+        synchronized (monitor) {
+            driver.start();
+            while (driver.isAlive() && driver.getState() != Thread.State.TIMED_WAITING) {
+                Thread.onSpinWait();
+            }
+        }
+        driver.join();
+        assertThat(story).containsExactly("entered at 0");
+        assertThat(scheduler.nowNanos()).isEqualTo(SECOND);
+    }
+
+    @Test
     void interruptEndsAWait() {
         var sleeper = scheduler.process("p").start("sleeper", () -> pause(100 * SECOND));
         scheduler
