@@ -15,7 +15,9 @@ import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.ha.model.MemberStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -119,6 +121,7 @@ final class QueryCommand extends CtlCommand {
         }
         String sql = command != null ? command : text(String.valueOf(file));
         String secret = password ? ctl.dialogue().askHidden("Password") : null;
+        SqlClient.warmUp();
         ClusterClient target = ctl.open(cluster, group);
         Outcome[] worst = {Outcome.DONE};
         watch.repeat(ctl, () -> worst[0] = worst[0].worse(round(target, sql, secret)));
@@ -199,11 +202,9 @@ final class QueryCommand extends CtlCommand {
     private static Table table(SqlClient.Result.Rows result) {
         List<List<Object>> rows = new ArrayList<>();
         for (List<@Nullable Object> row : result.rows()) {
-            List<Object> cells = new ArrayList<>();
-            for (Object cell : row) {
-                cells.add(cell == null ? Table.Missing.VALUE : cell);
-            }
-            rows.add(cells);
+            Object[] cells = new Object[row.size()];
+            Arrays.setAll(cells, i -> Objects.requireNonNullElse(row.get(i), Table.Missing.VALUE));
+            rows.add(List.of(cells));
         }
         return Table.of(result.columns(), rows);
     }
@@ -212,10 +213,9 @@ final class QueryCommand extends CtlCommand {
         if (table.columns().isEmpty()) {
             return "";
         }
-        Table shown = table.mapped(SqlValues::text);
         return switch (format) {
-            case "pretty" -> OutputFormat.PRETTY.render(shown, "", false);
-            case "tsv" -> OutputFormat.separated(shown, delimiter);
+            case "pretty" -> OutputFormat.PRETTY.render(table.mapped(SqlValues::text), "", false);
+            case "tsv" -> OutputFormat.separated(table, delimiter, SqlValues::text);
             case "json" -> OutputFormat.JSON.render(table, "", false);
             case "yaml", "yml" -> OutputFormat.YAML.render(table, "", false);
             default -> "";

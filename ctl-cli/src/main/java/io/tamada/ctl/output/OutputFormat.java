@@ -4,6 +4,7 @@ import io.tamada.dcs.Json;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The output formats for tables.
@@ -52,6 +53,12 @@ public enum OutputFormat {
 
     /// A header line, then one line for each row.
     public static String separated(Table table, String delimiter) {
+        return separated(
+                table, delimiter, c -> c instanceof Map<?, ?> m ? YamlText.flow(m) : c.toString());
+    }
+
+    /// @param text renders a cell
+    public static String separated(Table table, String delimiter, Function<Object, String> text) {
         StringBuilder out = new StringBuilder();
         out.append(
                         table.columns().stream()
@@ -59,14 +66,10 @@ public enum OutputFormat {
                                 .collect(Collectors.joining(delimiter)))
                 .append('\n');
         for (List<Object> row : table.rows()) {
-            out.append(
-                            row.stream()
-                                    .map(c ->
-                                            c instanceof Map<?, ?> m
-                                                    ? YamlText.flow(m)
-                                                    : c.toString())
-                                    .collect(Collectors.joining(delimiter)))
-                    .append('\n');
+            for (int i = 0; i < row.size(); i++) {
+                out.append(i == 0 ? "" : delimiter).append(text.apply(row.get(i)));
+            }
+            out.append('\n');
         }
         return out.toString();
     }

@@ -6,6 +6,8 @@ import io.tamada.dcs.libpq.DriverSecurity;
 import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.dcs.zone.ZoneAliases;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.port.PlatformThreads;
+import java.security.GeneralSecurityException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -13,10 +15,13 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.GregorianCalendar;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /// Runs SQL on one server over a new connection. The JDBC driver is loaded from the class path.
@@ -42,6 +47,30 @@ public record SqlClient(
 
         /// The member does not exist or does not have the requested role.
         record NoConnection() implements Result {}
+    }
+
+    /// Initializes, in the background, what takes most of a JVM's first login: the driver, the
+    /// locale data of its calendar, and the key derivation of SCRAM.
+    public static void warmUp() {
+        Thread _ =
+                PlatformThreads.start(
+                        "driver-start",
+                        () -> {
+                            var _ = DriverManager.getDrivers();
+                            var _ = new GregorianCalendar();
+                            try {
+                                var _ =
+                                        SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+                                                .generateSecret(
+                                                        new PBEKeySpec(
+                                                                new char[] {' '},
+                                                                new byte[16],
+                                                                1000,
+                                                                256));
+                            } catch (GeneralSecurityException _) {
+                                // A login that needs it reports that.
+                            }
+                        });
     }
 
     /// @param recovery the required result of `pg_is_in_recovery()`; null for any
@@ -127,7 +156,7 @@ public record SqlClient(
         }
         List<List<@Nullable Object>> all = new ArrayList<>();
         while (rows.next()) {
-            List<@Nullable Object> row = new ArrayList<>();
+            List<@Nullable Object> row = new ArrayList<>(titles.size());
             for (int i = 1; i <= titles.size(); i++) {
                 row.add(SqlValues.of(rows, i));
             }

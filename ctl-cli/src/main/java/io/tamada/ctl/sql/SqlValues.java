@@ -19,14 +19,16 @@ public final class SqlValues {
     /// Reads a column of the current row as a number, a boolean, a list (arrays), a tree (JSON) or
     /// text. `numeric` stays text, so that no digit is lost.
     static @Nullable Object of(ResultSet row, int column) throws SQLException {
+        Object value = row.getObject(column);
+        if (value instanceof Integer || value instanceof Long) {
+            return value;
+        }
         String text = row.getString(column);
         if (text == null) {
             return null;
         }
         String type = row.getMetaData().getColumnTypeName(column);
-        return switch (row.getObject(column)) {
-            case Integer number -> number;
-            case Long number -> number;
+        return switch (value) {
             case Boolean flag when type.equals("bool") -> flag;
             case Number number
                     when type.startsWith("float") && Double.isFinite(number.doubleValue()) ->
