@@ -34,8 +34,9 @@ public final class Rehearsals implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Rehearsals.class.getName());
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /// No login competes with a promotion and the standbys' first connections.
-    private static final Duration AFTER_LEADER_CHANGE = Duration.ofSeconds(3);
+    /// No login competes with a promotion and the standbys' first connections, or precedes the
+    /// other member's installation of a new dynamic configuration.
+    private static final Duration AFTER_CHANGE = Duration.ofSeconds(3);
 
     private static final Duration AFTER_ERROR = Duration.ofMinutes(1);
 
@@ -124,8 +125,13 @@ public final class Rehearsals implements AutoCloseable {
             if (view == null || member == null) {
                 return;
             }
-            if (before != null && !Objects.equals(before.view().leaderName(), view.leaderName())) {
-                calm = Deadline.after(node.time(), AFTER_LEADER_CHANGE);
+            if (before != null
+                    && !(Objects.equals(before.view().leaderName(), view.leaderName())
+                            && before.status()
+                                    .settings()
+                                    .document()
+                                    .equals(status.settings().document()))) {
+                calm = Deadline.after(node.time(), AFTER_CHANGE);
             }
             before = own(status, view, before);
             boolean logins = calm.hasPassed();
