@@ -5,10 +5,13 @@ import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.sql.PgVersion;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Locates the PostgreSQL binaries on this host.
@@ -16,11 +19,18 @@ public final class Binaries {
 
     public static final Duration QUICK = Duration.ofSeconds(10);
 
+    /// Shared, because each change of the configuration, trial and rehearsal has settings of its
+    /// own.
+    private static volatile @Nullable Answer lastAnswer;
+
     private final Supplier<ServerSettings> settings;
     private volatile @Nullable Known known;
 
     /// The version holds until the settings are replaced.
     private record Known(ServerSettings settings, PgVersion version) {}
+
+    /// What a file has answered to `--version`.
+    private record Answer(Map<String, Object> file, PgVersion version) {}
 
     /// @param settings returns the current settings
     public Binaries(Supplier<ServerSettings> settings) {
@@ -40,46 +50,74 @@ public final class Binaries {
 
     /// Returns null if the binary is executable, otherwise the problem and its remedy.
     public @Nullable String missing(String program) {
-        String name = name(program);
+        if (find(program) != null) {
+            return null;
+        }
         Path binDir = settings.get().binDir;
-        if (binDir != null) {
-            return Files.isExecutable(binDir.resolve(name))
-                    ? null
-                    : "executable "
-                            + name
-                            + " not found in "
-                            + binDir
-                            + ": set postgresql.bin_dir to the directory that contains the "
-                            + "PostgreSQL binaries";
-        }
-        String path = System.getenv("PATH");
-        for (String directory : (path == null ? "" : path).split(File.pathSeparator, -1)) {
-            if (!directory.isEmpty() && Files.isExecutable(Path.of(directory, name))) {
-                return null;
-            }
-        }
         return "executable "
-                + name
-                + " not found on the PATH: install the PostgreSQL server package or "
-                + "set postgresql.bin_dir";
+                + name(program)
+                + (binDir != null
+                        ? " not found in "
+                                + binDir
+                                + ": set postgresql.bin_dir to the directory that contains the "
+                                + "PostgreSQL binaries"
+                        : " not found on the PATH: install the PostgreSQL server package or "
+                                + "set postgresql.bin_dir");
+    }
+
+    private @Nullable Path find(String program) {
+        Path binDir = settings.get().binDir;
+        Stream<Path> directories =
+                binDir != null
+                        ? Stream.of(binDir)
+                        : Stream.of(
+                                        System.getenv()
+                                                .getOrDefault("PATH", "")
+                                                .split(File.pathSeparator))
+                                .filter(directory -> !directory.isEmpty())
+                                .map(Path::of);
+        return directories
+                .map(directory -> directory.resolve(name(program)))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElse(null);
     }
 
     /// The version of `postgres`; unknown when it cannot be run.
     public PgVersion version(CommandRunner runner) throws InterruptedException {
+        ServerSettings current = settings.get();
         Known last = known;
-        return last != null && last.settings().equals(settings.get())
-                ? last.version()
-                : versionNow(runner);
+        if (last != null && last.settings().equals(current)) {
+            return last.version();
+        }
+        Answer earlier = lastAnswer;
+        if (earlier == null || !earlier.file().equals(serverFile())) {
+            return versionNow(runner);
+        }
+        known = new Known(current, earlier.version());
+        return earlier.version();
     }
 
     /// Reads the version again, because the binaries may have been replaced.
     public PgVersion versionNow(CommandRunner runner) throws InterruptedException {
         ServerSettings current = settings.get();
+        Map<String, Object> file = serverFile();
         CommandResult result = runner.run(Command.of(path("postgres"), "--version"), QUICK);
         PgVersion found = result.succeeded() ? PgVersion.parse(result.out()) : PgVersion.UNKNOWN;
         if (found.isKnown()) {
             known = new Known(current, found);
         }
+        lastAnswer = found.isKnown() && file != null ? new Answer(file, found) : null;
         return found;
+    }
+
+    /// Returns attributes that differ once `postgres` has been changed; null if it is missing.
+    private @Nullable Map<String, Object> serverFile() {
+        Path file = find("postgres");
+        try {
+            return file == null ? null : Files.readAttributes(file, "unix:dev,ino,ctime,size");
+        } catch (IOException _) {
+            return null;
+        }
     }
 }
