@@ -35,6 +35,9 @@ public final class Trials implements AutoCloseable {
     private static final Duration RETRY_MIN = Duration.ofSeconds(4);
     private static final Duration RETRY_MAX = Duration.ofMinutes(1);
 
+    /// How long a check that has passed stands for the trial of the change that follows it.
+    private static final Duration CHECK_HOLDS = Duration.ofSeconds(2);
+
     /// Everything in the settings that a verdict depends on.
     private record Question(
             Map<MemberRole, Candidate> candidates, String program, boolean trialStart) {}
@@ -47,6 +50,13 @@ public final class Trials implements AutoCloseable {
             Map<MemberRole, Verdict> verdicts,
             Duration delay,
             Deadline repeat) {}
+
+    /// @param inForce what the settings were compared with
+    private record PassedCheck(
+            Question question,
+            @Nullable ServerConfig inForce,
+            Map<MemberRole, Verdict> verdicts,
+            Deadline end) {}
 
     /// Receives the end of each trial.
     public interface Listener {
@@ -70,6 +80,7 @@ public final class Trials implements AutoCloseable {
 
     private @Nullable Request latest;
     private @Nullable Answer answer;
+    private volatile @Nullable PassedCheck passedCheck;
 
     /// The number of trials that were requested, and the last request that has an answer.
     private long requested;
@@ -105,7 +116,7 @@ public final class Trials implements AutoCloseable {
             Request before = latest;
             latest = new Request(settings, cluster, question);
             if (before == null || !before.question().equals(question)) {
-                repeat();
+                request();
             }
             return answer != null && answer.question().equals(question);
         }
@@ -125,10 +136,15 @@ public final class Trials implements AutoCloseable {
 
     /// Tries the same settings again, because files may have changed.
     public synchronized void repeat() {
+        passedCheck = null;
         if (latest != null) {
-            requested++;
-            worker.request(this::work);
+            request();
         }
+    }
+
+    private synchronized void request() {
+        requested++;
+        worker.request(this::work);
     }
 
     /// Repeats a trial that has not passed entirely, at growing intervals.
@@ -236,11 +252,20 @@ public final class Trials implements AutoCloseable {
     public Map<MemberRole, Verdict> check(
             ServerSettings settings, PgVersion version, ClusterSettings cluster)
             throws InterruptedException {
-        return judge(new Request(settings, cluster, question(settings, version, cluster)));
+        passedCheck = null;
+        Question question = question(settings, version, cluster);
+        ServerConfig good = inForce.get();
+        Map<MemberRole, Verdict> verdicts = judge(new Request(settings, cluster, question), good);
+        if (verdicts.values().stream().allMatch(Verdict::isFinal)) {
+            passedCheck =
+                    new PassedCheck(question, good, verdicts, Deadline.after(time, CHECK_HOLDS));
+        }
+        return verdicts;
     }
 
-    private Map<MemberRole, Verdict> judge(Request request) throws InterruptedException {
-        ConfigTrial trial = new ConfigTrial(request.settings(), inForce.get(), members);
+    private Map<MemberRole, Verdict> judge(Request request, @Nullable ServerConfig good)
+            throws InterruptedException {
+        ConfigTrial trial = new ConfigTrial(request.settings(), good, members);
         Map<Candidate, Verdict> distinct = new HashMap<>();
         Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);
         for (Map.Entry<MemberRole, Candidate> e : request.question().candidates().entrySet()) {
@@ -270,7 +295,14 @@ public final class Trials implements AutoCloseable {
     /// An error of the trial itself must not freeze the configuration.
     private Map<MemberRole, Verdict> judgeOrWaive(Request request) throws InterruptedException {
         try {
-            return judge(request);
+            ServerConfig good = inForce.get();
+            PassedCheck check = passedCheck;
+            return check != null
+                            && !check.end().hasPassed()
+                            && check.question().equals(request.question())
+                            && Objects.equals(check.inForce(), good)
+                    ? check.verdicts()
+                    : judge(request, good);
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "Could not try the configuration", e);
             Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);

@@ -298,6 +298,26 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
+    void aCheckStandsNeitherForAnotherChangeNorForAReload() throws Exception {
+        TestServer one = running(Map.of());
+        Path included = Files.writeString(folder.resolve("own.conf"), "");
+        one.section.put("custom_conf", included.toString());
+        assertThat(one.manager.check(one.settings(), ClusterSettings.DEFAULT).rejected()).isEmpty();
+
+        change(one, Map.of("work_mem", "5MB", "shared_preload_libraries", "missing"));
+        assertThat(alarms(one, "configuration_rejected"))
+                .singleElement()
+                .asString()
+                .contains("missing");
+
+        change(one, Map.of("work_mem", "5MB"));
+        assertThat(one.manager.check(one.settings(), ClusterSettings.DEFAULT).rejected()).isEmpty();
+        Files.delete(included);
+        one.manager.readFilesAgain();
+        TestServer.awaitTrue("the alarm", () -> !alarms(one, "restart_would_fail").isEmpty());
+    }
+
+    @Test
     @Tag("full")
     void aRestartIsNoLongerPendingWhenTheChangeIsTakenBack() {
         TestServer one = running(Map.of());
