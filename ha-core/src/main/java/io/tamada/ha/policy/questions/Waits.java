@@ -157,7 +157,7 @@ public final class Waits {
     private static Problem ofNoLeader(Step step) {
         return AlarmCode.NO_LEADER.problem(
                 "the cluster has no leader (" + step.says() + ")",
-                "start a member that can be promoted, or choose one with: tamadactl failover");
+                "start a member that can be promoted, or choose one and give up the commits that it lacks with: tamadactl failover");
     }
 
     private static @Nullable Problem ofWork(Observation seen, ServerHealth.Progress progress) {
