@@ -180,7 +180,8 @@ public final class SettingsTree {
         Object given = document.at(key);
         return (given instanceof List<?> list ? list.stream() : Stream.ofNullable(given))
                 .anyMatch(item ->
-                        item instanceof Map<?, ?> pair && Boolean.FALSE.equals(pair.get(name)));
+                        item instanceof Map<?, ?> pair
+                                && !Values.bool(pair.get(name)).orElse(true));
     }
 
     private static void addOptions(Map<?, ?> map, List<ProgramOptions.Option> into) {

@@ -36,6 +36,7 @@ class NewClusterDefaultsTest extends ServerFixture {
     void checksumsCanBeDeclined() {
         declined(Map.of(), "no-data-checksums");
         declined(Map.of(), Map.of("data-checksums", false));
+        declined(Map.of(), Map.of("data-checksums", "false"));
     }
 
     @ParameterizedTest
@@ -60,7 +61,7 @@ class NewClusterDefaultsTest extends ServerFixture {
     private void declined(Map<String, ?> version, Object option) {
         TestServer server =
                 bare(
-                        option instanceof String ? "word" : "flag",
+                        "declined" + Integer.toHexString(option.hashCode()),
                         version,
                         Map.of("initdb", List.of(option)));
         server.bootstrap();
