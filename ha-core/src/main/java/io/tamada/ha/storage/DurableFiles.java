@@ -8,11 +8,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -217,36 +213,6 @@ public final class DurableFiles {
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
-        }
-    }
-
-    /// Flushes a directory that another program has written, and its name. Symbolic links below it
-    /// are not followed.
-    public static void syncTree(Path directory) throws IOException, InterruptedException {
-        Path real = directory.toRealPath();
-        syncAll(real);
-        sync(parent(real));
-    }
-
-    private static void syncAll(Path path) throws IOException, InterruptedException {
-        if (Thread.interrupted()) {
-            throw new InterruptedException();
-        }
-        try {
-            if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-                try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
-                    for (Path entry : entries) {
-                        syncAll(entry);
-                    }
-                }
-                sync(path);
-            } else if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-                sync(path);
-            }
-        } catch (AccessDeniedException | NoSuchFileException e) {
-            // It belongs to another user, as lost+found does, or it was temporary.
-        } catch (DirectoryIteratorException e) {
-            throw new IOException("could not list " + path, e);
         }
     }
 }

@@ -304,6 +304,10 @@ public final class BaseBackup {
                                         : "--xlog-method=stream",
                                 "--no-password",
                                 "--dbname=" + conninfo));
+        if (version.atLeast(100_000)) {
+            // The whole tree is flushed before the clone counts as finished.
+            argv.add("--no-sync");
+        }
         if (!options.has("progress") && !options.has("no-estimate-size")) {
             argv.add("--progress");
         }

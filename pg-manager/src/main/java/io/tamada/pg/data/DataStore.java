@@ -16,6 +16,7 @@ import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.Mounts;
+import io.tamada.pg.os.TreeFlush;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
@@ -436,12 +437,7 @@ public final class DataStore {
 
     /// Flushes the data with its WAL and tablespaces, after another program has written it.
     private void sync() throws IOException, InterruptedException {
-        DurableFiles.syncTree(data.root());
-        for (Path target : data.links().values()) {
-            if (Files.isDirectory(target)) {
-                DurableFiles.syncTree(target);
-            }
-        }
+        TreeFlush.flush(data.trees());
     }
 
     // ---- a bootstrap

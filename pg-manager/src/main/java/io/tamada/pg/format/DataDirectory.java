@@ -334,6 +334,12 @@ public final class DataDirectory {
         return links;
     }
 
+    /// Returns this directory, and those with its WAL and tablespaces.
+    public List<Path> trees() throws IOException {
+        return Stream.concat(Stream.of(root), links().values().stream().filter(Files::isDirectory))
+                .toList();
+    }
+
     /// Reads the system identifier, the first field of the control file in every version. Returns
     /// null if that file is missing.
     public @Nullable SystemId systemId() throws IOException {

@@ -9,6 +9,7 @@ import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.os.OwnUser;
+import io.tamada.pg.os.TreeFlush;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,7 +79,7 @@ final class SavedWal {
             if (earlier.endsWith(stem + kind)
                     && files.stream().allMatch(file -> Files.exists(copy(file, earlier)))) {
                 // That attempt may have ended right after the renaming.
-                DurableFiles.syncTree(earlier);
+                TreeFlush.flush(List.of(earlier));
                 return earlier;
             }
         }
@@ -121,7 +122,7 @@ final class SavedWal {
             }
             FileTrees.each(
                     work, file -> Files.setPosixFilePermissions(file, DurableFiles.OWNER_ONLY));
-            DurableFiles.syncTree(work);
+            TreeFlush.flush(List.of(work));
             if (!Files.exists(directory)) {
                 DurableFiles.move(work, directory);
                 return;

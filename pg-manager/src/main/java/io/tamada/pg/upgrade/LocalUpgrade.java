@@ -28,6 +28,7 @@ import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.os.TreeFlush;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.settings.Binaries;
@@ -381,15 +382,10 @@ public final class LocalUpgrade {
         work.enter(Stage.BUILDING);
     }
 
-    /// `initdb` starts the write-back of all files before it waits for any, which clients notice
-    /// less.
     private static void built(WorkFile work) throws IOException, InterruptedException {
-        Installation.run(
-                new Installation(Path.of(work.to().binDir()))
-                        .command("initdb", "--sync-only", work.data().next().toString()));
-        work.built(
-                new DataDirectory(work.data().next()).systemId(),
-                RawControl.of(work.data().next()));
+        DataDirectory next = new DataDirectory(work.data().next());
+        TreeFlush.flush(next.trees());
+        work.built(next.systemId(), RawControl.of(work.data().next()));
         work.enter(Stage.SWAPPING);
     }
 
