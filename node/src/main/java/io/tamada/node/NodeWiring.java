@@ -95,8 +95,9 @@ final class NodeWiring {
 
     private ConfigDocument initialDynamic(DynamicCache cache, PostgresSettings first)
             throws InterruptedException {
+        ConfigDocument forNewCluster = local.firstDynamic();
         if (first.hasUnfinishedBootstrap()) {
-            return local.firstDynamic();
+            return forNewCluster;
         }
         ConfigDocument cached = cache.read().orElse(null);
         if (cached != null) {
@@ -104,9 +105,9 @@ final class NodeWiring {
         }
         ConfigDocument written = local.document().section("bootstrap", "dcs");
         if (local.citusGroup() != null
-                || written.equals(local.firstDynamic())
+                || written.equals(forNewCluster)
                 || !first.namesSynchronousStandbys()) {
-            return local.firstDynamic();
+            return forNewCluster;
         }
         LOG.log(
                 System.Logger.Level.WARNING,
