@@ -50,9 +50,12 @@ public record BootstrapSettings(
         ProgramOptions initdb = tree.options("initdb");
         List<String> hba = tree.lines("pg_hba");
         String post = tree.command("post_bootstrap");
+        boolean declined =
+                tree.turnsOff("initdb", CHECKSUMS)
+                        || (initdb.has(NO_CHECKSUMS) && !tree.turnsOff("initdb", NO_CHECKSUMS));
         return new BootstrapSettings(
                 initdb,
-                !initdb.has(NO_CHECKSUMS) && !tree.turnsOff("initdb", CHECKSUMS),
+                !declined,
                 custom(tree),
                 hba == null ? List.of() : hba,
                 post != null ? post : tree.command("post_init"));

@@ -39,6 +39,18 @@ class NewClusterDefaultsTest extends ServerFixture {
         declined(Map.of(), Map.of("data-checksums", "false"));
     }
 
+    @Test
+    void aQuotedFalseDoesNotDeclineThem() {
+        TestServer server =
+                bare(
+                        "one",
+                        Map.of(),
+                        Map.of("initdb", List.of(Map.of("no-data-checksums", "false"))));
+        server.bootstrap();
+
+        assertThat(server.sql("SHOW data_checksums")).isEqualTo("on");
+    }
+
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"9.6", "12", "18", "19"})
