@@ -3,6 +3,7 @@ package io.tamada.pg.data;
 import io.tamada.ha.model.SystemId;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The progress of a bootstrap or a clone.
@@ -21,6 +22,17 @@ public final class DataCreation {
     private volatile @Nullable SystemId cluster;
 
     private final AtomicBoolean seenEmpty = new AtomicBoolean();
+
+    private final AtomicLong flushedFiles = new AtomicLong();
+
+    void fileFlushed() {
+        flushedFiles.incrementAndGet();
+    }
+
+    /// Returns a count that grows while the agent flushes new data.
+    public long flushedFiles() {
+        return flushedFiles.get();
+    }
 
     /// Called when a probe finds no data.
     void seenEmpty() {

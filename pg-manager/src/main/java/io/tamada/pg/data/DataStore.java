@@ -437,7 +437,7 @@ public final class DataStore {
 
     /// Flushes the data with its WAL and tablespaces, after another program has written it.
     private void sync() throws IOException, InterruptedException {
-        TreeFlush.flush(data.trees());
+        TreeFlush.flush(data.trees(), creation::fileFlushed);
     }
 
     // ---- a bootstrap

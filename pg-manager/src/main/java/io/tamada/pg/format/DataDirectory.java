@@ -336,7 +336,10 @@ public final class DataDirectory {
 
     /// Returns this directory, and those with its WAL and tablespaces.
     public List<Path> trees() throws IOException {
-        return Stream.concat(Stream.of(root), links().values().stream().filter(Files::isDirectory))
+        // The file system follows the links: the root may itself be one, and they may be relative.
+        return Stream.concat(
+                        Stream.of(root),
+                        links().keySet().stream().map(root::resolve).filter(Files::isDirectory))
                 .toList();
     }
 

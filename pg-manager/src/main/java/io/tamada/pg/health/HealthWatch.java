@@ -37,6 +37,7 @@ public final class HealthWatch {
     private volatile @Nullable PostgresTask task;
     private volatile @Nullable ProgressMeter meter;
     private boolean starting;
+    private long flushedFiles;
     private volatile ServerHealth health = ServerHealth.UNKNOWN;
 
     public HealthWatch(
@@ -125,7 +126,10 @@ public final class HealthWatch {
             return null;
         }
         ProgressMeter current = meter;
-        if (current == null) {
+        // The agent's own flush is work too, although no process does it.
+        long flushed = creation.flushedFiles();
+        if (current == null || flushed != flushedFiles) {
+            flushedFiles = flushed;
             RecoveryCourse course = new RecoveryCourse();
             current = ProgressMeter.ofWork(time, () -> workers(course));
             meter = current;

@@ -29,12 +29,22 @@ public final class TreeFlush {
             Executors.newFixedThreadPool(THREADS, PlatformThreads.factory("flush"));
     private final Queue<Future<?>> pending = new ArrayDeque<>();
 
-    private TreeFlush() {}
+    private final Runnable progress;
+
+    private TreeFlush(Runnable progress) {
+        this.progress = progress;
+    }
 
     /// Returns when the directories, and their names, are on disk. Symbolic links below them are
     /// not followed.
     public static void flush(List<Path> directories) throws IOException, InterruptedException {
-        TreeFlush flush = new TreeFlush();
+        flush(directories, () -> {});
+    }
+
+    /// @param progress is called after each file
+    public static void flush(List<Path> directories, Runnable progress)
+            throws IOException, InterruptedException {
+        TreeFlush flush = new TreeFlush(progress);
         try {
             for (Path directory : directories) {
                 Path real = directory.toRealPath();
@@ -83,6 +93,7 @@ public final class TreeFlush {
         while (pending.size() > left) {
             try {
                 var _ = pending.remove().get();
+                progress.run();
             } catch (ExecutionException e) {
                 throw e.getCause() instanceof IOException failure
                         ? failure
