@@ -14,7 +14,10 @@ import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Acquires, renews and releases the leader key.
@@ -34,6 +37,10 @@ final class LeaderLease {
     private final OwnMember own;
     private final Ownership ownership;
     private volatile @Nullable String boundTo;
+
+    /// The sessions, by ID, to which a move was requested since the last grant or refusal. Any of
+    /// them may own the key.
+    private final Map<String, Session> destinations = new ConcurrentHashMap<>();
 
     LeaderLease(KeyValueStore store, Sessions sessions, OwnMember own, Ownership ownership) {
         this.store = store;
@@ -104,7 +111,7 @@ final class LeaderLease {
     /// A refused write does not show who owns the key: a delayed request of this member may have
     /// come first. The key is then read once more.
     ///
-    /// @param expected the only other session that may own the key; null for any
+    /// @param expected the session of the lease that is renewed; null if any may own the key
     private LeaseResult reclaim(
             MemberName self, Session session, @Nullable String expected, Deadline by)
             throws InterruptedException {
@@ -127,7 +134,7 @@ final class LeaderLease {
             if (session.id().equals(key.session())) {
                 return granted(self, key.revision(), session);
             }
-            if (expected != null && !expected.equals(key.session())) {
+            if (expected != null && !mayOwn(key.session(), expected)) {
                 return new LeaseResult.Refused(
                         "the leader key belongs to another session of " + self);
             }
@@ -138,8 +145,7 @@ final class LeaderLease {
                         : new LeaseResult.Unknown(refusal);
             }
 
-            WriteResult put =
-                    store.put(KEY, self.value(), Precondition.at(key.revision()), session, by);
+            WriteResult put = move(self, key.revision(), session, by);
             if (!(put instanceof WriteResult.Refused(String reason))) {
                 return result(put, self, session);
             }
@@ -147,15 +153,26 @@ final class LeaderLease {
         }
     }
 
+    private WriteResult move(MemberName self, Revision from, Session to, Deadline by)
+            throws InterruptedException {
+        destinations.put(to.id(), to);
+        return store.put(KEY, self.value(), Precondition.at(from), to, by);
+    }
+
+    /// Whether a key of this session continues the lease that was granted to the other.
+    private boolean mayOwn(@Nullable String session, String granted) {
+        return session != null && (session.equals(granted) || destinations.containsKey(session));
+    }
+
     LeaseResult renew(LeaseRenewal renewal, Deadline by) throws InterruptedException {
         LeaseGrant held = renewal.held();
         Session session = sessions.current();
-        if (session == null) {
+        if (session == null && destinations.isEmpty()) {
             return remembered(
                     new LeaseResult.Refused("the DCS session of the leader lease no longer exists"),
                     by);
         }
-        if (!session.id().equals(held.session())) {
+        if (session == null || !session.id().equals(held.session())) {
             return remembered(rebound(renewal, by), by);
         }
         LeaseResult prolonged = prolonged(held, session, by);
@@ -194,8 +211,7 @@ final class LeaderLease {
         if (!(sessions.fresh(renewal.ttl(), by) instanceof SessionResult.Granted(Session next))) {
             return prolonged;
         }
-        WriteResult put =
-                store.put(KEY, held.holder().value(), Precondition.at(held.revision()), next, by);
+        WriteResult put = move(held.holder(), held.revision(), next, by);
         // An earlier move whose response was lost may have changed the revision, so read the key.
         return put instanceof WriteResult.Refused
                 ? reclaim(held.holder(), next, held.session(), by)
@@ -206,10 +222,21 @@ final class LeaderLease {
     private LeaseResult rebound(LeaseRenewal renewal, Deadline by) throws InterruptedException {
         LeaseGrant held = renewal.held();
         SessionResult fresh = sessions.fresh(renewal.ttl(), by);
-        if (!(fresh instanceof SessionResult.Granted(Session session))) {
-            return failed(fresh);
+        if (fresh instanceof SessionResult.Granted(Session session)) {
+            return reclaim(held.holder(), session, held.session(), by);
         }
-        return reclaim(held.holder(), session, held.session(), by);
+        // The refusal of a new session says nothing about the one that owns the key.
+        return fresh instanceof SessionResult.Lost(String reason) && !isGone(held, by)
+                ? new LeaseResult.Unknown(reason)
+                : failed(fresh);
+    }
+
+    private boolean isGone(LeaseGrant held, Deadline by) throws InterruptedException {
+        if (!(store.range(by) instanceof Range.Seen(List<Entry> entries))) {
+            return false;
+        }
+        Entry key = leader(entries);
+        return key == null || !mayOwn(key.session(), held.session());
     }
 
     /// Releases the key. If the outcome is unknown, the request may still arrive. The session is
@@ -220,6 +247,7 @@ final class LeaderLease {
         try {
             result = released(held, by);
         } finally {
+            destinations.clear();
             if (result instanceof WriteResult.Unknown) {
                 sessions.giveUp();
             }
@@ -229,11 +257,16 @@ final class LeaderLease {
 
     private WriteResult released(LeaseGrant held, Deadline by) throws InterruptedException {
         WriteResult result = store.removeOwned(KEY, new Session(held.session(), held.ttl()), by);
+        Map<String, Session> others = new HashMap<>(destinations);
         Session current = sessions.current();
-        if (result instanceof WriteResult.Refused
-                && current != null
-                && !current.id().equals(held.session())) {
-            return store.removeOwned(KEY, current, by);
+        if (current != null) {
+            others.put(current.id(), current);
+        }
+        others.remove(held.session());
+        for (Session other : others.values()) {
+            if (result instanceof WriteResult.Refused) {
+                result = store.removeOwned(KEY, other, by);
+            }
         }
         return result;
     }
@@ -242,6 +275,7 @@ final class LeaderLease {
         switch (result) {
             case LeaseResult.Granted(LeaseGrant grant) -> {
                 boundTo = grant.session();
+                destinations.clear();
                 Session session = sessions.current();
                 if (session != null && session.id().equals(grant.session())) {
                     // If the move fails now, the next write or [KeyValueDcs#keepSession] retries
@@ -249,7 +283,10 @@ final class LeaderLease {
                     own.settle(session, by);
                 }
             }
-            case LeaseResult.Refused _ -> boundTo = null;
+            case LeaseResult.Refused _ -> {
+                boundTo = null;
+                destinations.clear();
+            }
             case LeaseResult.Unknown _ -> {
                 // Keep the previous assumption.
             }

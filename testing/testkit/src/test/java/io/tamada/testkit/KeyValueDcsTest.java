@@ -231,6 +231,43 @@ class KeyValueDcsTest {
     }
 
     @Test
+    void aKeyThatHasMovedUnnoticedMovesOn() throws InterruptedException {
+        LeaseGrant held = granted(acquire(a, A));
+        puts.add(lost());
+        assertThat(renew(a, held, SHORT)).isInstanceOf(LeaseResult.Unknown.class);
+
+        LeaseGrant moved = granted(renew(a, held, TTL));
+
+        assertThat(sessionOf("leader")).isEqualTo(moved.session());
+    }
+
+    @Test
+    void aKeyThatHasMovedUnnoticedIsReleasedAfterAnotherChangeOfTheSession()
+            throws InterruptedException {
+        LeaseGrant held = granted(acquire(a, A));
+        puts.add(lost());
+        assertThat(renew(a, held, SHORT)).isInstanceOf(LeaseResult.Unknown.class);
+        assertThat(a.keepSession(TTL, by()).isApplied()).isTrue();
+
+        assertThat(a.releaseLeader(held, by()).isApplied()).isTrue();
+        granted(acquire(b, B));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theLossOfTheNewSessionEndsTheLeaseOnlyIfTheKeyHadMoved(boolean moved)
+            throws InterruptedException {
+        LeaseGrant held = granted(acquire(a, A));
+        puts.add(moved ? lost() : new Fate.RequestLost());
+        assertThat(renew(a, held, SHORT)).isInstanceOf(LeaseResult.Unknown.class);
+        time.advance(SHORT);
+        openings.add(new Fate.RequestLost());
+        assertThat(renew(a, held, SHORT)).isInstanceOf(LeaseResult.Unknown.class);
+
+        assertThat(renew(a, held, SHORT) instanceof LeaseResult.Refused).isEqualTo(moved);
+    }
+
+    @Test
     void a_store_that_opens_no_session_of_the_new_length_leaves_the_lease_as_it_is()
             throws InterruptedException {
         LeaseGrant held = granted(acquire(a, A));
