@@ -154,6 +154,8 @@ final class Api implements AutoCloseable {
     private Answer retried(ApiRequest request, Deadline by) throws InterruptedException {
         Answer answer = called(request, by);
         if (answer instanceof Answer.Answered answered && answered.status() == 401) {
+            // One server may be alone in this, for example with a wrong clock or signing key.
+            servers.order().leave(servers.current());
             renewCredentials();
             return called(request, by);
         }

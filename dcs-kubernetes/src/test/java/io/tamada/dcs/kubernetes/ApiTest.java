@@ -111,6 +111,20 @@ class ApiTest {
     }
 
     @Test
+    void aServerThatAloneRejectsTheCredentialsIsLeft() throws Exception {
+        ApiRequest write = ApiRequest.delete("default", "configmaps", "a");
+        try (ScriptedApi service = new ScriptedApi();
+                ScriptedApi failing = new ScriptedApi();
+                ScriptedApi well = new ScriptedApi();
+                Api api = service.bypassedFor(failing, well)) {
+            failing.says(_ -> Reply.failure(401));
+            well.says(_ -> Reply.of("{}"));
+
+            assertThat(status(api.ask(write, within(Duration.ofSeconds(30))))).isEqualTo(200);
+        }
+    }
+
+    @Test
     void aSlowResponseIsUsedAfterTheOtherServerHasBeenAsked() throws Exception {
         AtomicInteger requests = new AtomicInteger();
         Function<String, Reply> onlyTheFirstIsAnswered =
