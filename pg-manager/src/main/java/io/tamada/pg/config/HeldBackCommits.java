@@ -25,8 +25,8 @@ final class HeldBackCommits {
     private final Programs programs;
     private final DecodingGate gate;
 
-    /// Whether the running server was seen streaming, or without a slot whose consumer waits for
-    /// standbys.
+    /// Whether the running server was seen streaming from one that has all its WAL, or without a
+    /// slot whose consumer waits for standbys.
     private volatile boolean needless;
 
     HeldBackCommits(DataDirectory data, ConfigFiles files, Programs programs) {
@@ -74,7 +74,12 @@ final class HeldBackCommits {
     /// @return true if the server refuses consumers without need, until its files are rewritten
     boolean answered(SqlProbe.Facts facts) {
         SqlProbe.Receiver receiver = facts.receiver();
-        boolean streams = receiver != null && receiver.status().equals("streaming");
+        // A receiver starts at the beginning of a segment, so it also streams from an upstream that
+        // lacks the rest of it.
+        boolean streams =
+                receiver != null
+                        && receiver.status().equals("streaming")
+                        && !facts.received().isBefore(facts.replayed());
         needless =
                 "".equals(facts.outputPlugins())
                         && (!facts.standby() || streams || facts.withFailoverOption().isEmpty())

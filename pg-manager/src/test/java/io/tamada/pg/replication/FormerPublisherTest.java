@@ -119,6 +119,34 @@ class FormerPublisherTest extends ServerFixture {
         assertThat(read(one)).isEqualTo("1");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUpstreamThatIsSetByHandEndsTheRefusalOnlyIfItHasAllCommits(boolean hasAll) {
+        TestServer one = publisher("18", Map.of());
+        one.sql("CREATE ROLE manual REPLICATION LOGIN PASSWORD 'secret'");
+        TestServer two = member("two", "18", Map.of());
+        two.cloneAndStart(one);
+        if (!hasAll) {
+            two.follow(Upstream.none());
+        }
+        one.sql("INSERT INTO public.t VALUES (2)");
+        demote(one);
+
+        one.sql(
+                "ALTER SYSTEM SET primary_conninfo = 'host=127.0.0.1 port=%d user=manual password=secret'"
+                        .formatted(two.port));
+        one.sql("SELECT pg_reload_conf()");
+        one.awaitStreaming();
+
+        if (hasAll) {
+            one.await("the next probe", _ -> read(one).equals("2"));
+        } else {
+            one.standby();
+            one.configure(WAITING);
+            assertThat(read(one)).isEqualTo(REFUSED);
+        }
+    }
+
     @Test
     void aPromotionByHandEndsTheRefusal() throws Exception {
         Map<String, ?> separate =
