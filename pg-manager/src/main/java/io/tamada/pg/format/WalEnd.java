@@ -127,12 +127,25 @@ public final class WalEnd {
     }
 
     /// The rest of a page in a recycled file holds valid records from at least one segment earlier.
-    /// The first record that `initdb` writes has no link.
-    private boolean follows(long link, long previous, long start) {
+    /// A record that is larger than a segment begins as early, but ends here. The first record that
+    /// `initdb` writes has no link.
+    private boolean follows(long link, long previous, long start) throws IOException {
         if (link == 0 && start == segmentSize + LONG_PAGE_HEADER) {
             return true;
         }
-        return previous >= 0 ? link == previous : link < start && link > start - segmentSize;
+        if (previous >= 0) {
+            return link == previous;
+        }
+        long earliest = start - segmentSize;
+        return link < start && (link > earliest || link + lengthAt(link) > earliest);
+    }
+
+    /// Returns the length of a record; 0 if its page is gone.
+    private long lengthAt(long record) throws IOException {
+        int offset = (int) (record % page.capacity());
+        return record > 0 && record == aligned(record) && load(record - offset)
+                ? page.getInt(offset)
+                : 0;
     }
 
     /// Reads the next bytes of a record, without the page headers.

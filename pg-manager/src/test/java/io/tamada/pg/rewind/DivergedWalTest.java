@@ -283,6 +283,20 @@ class DivergedWalTest {
     }
 
     @Test
+    void aRecordOfSeveralSegmentsHidesNoCommitThatTheSourceHasWrittenOver() throws IOException {
+        one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
+        one.sql("SELECT pg_logical_emit_message(true, '', repeat('x', 40 << 20))");
+        one.succeed(STOP);
+        two.succeed(STOP);
+        Files.delete(two.data().resolve("standby.signal"));
+        two.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+
+        one.succeed(reinit());
+
+        assertRowIsSaved(".lost");
+    }
+
+    @Test
     void theLastCommonCommitIsNotListed() throws IOException {
         two.follow(one.upstream());
         String common = one.sql("SELECT txid_current()");

@@ -2,6 +2,8 @@ package io.tamada.pg.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
@@ -97,6 +99,31 @@ class IncompleteRecordTest extends ServerFixture {
         three.await("no gap", _ -> !three.manager.facts().walGap());
         three.await(
                 "the table", _ -> "f".equals(three.sql("SELECT to_regclass('public.t') IS NULL")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 20})
+    void aDelayedStandbyTakesNoLargeRecordForAGap(int megabytes) throws Exception {
+        TestServer one = server("one", Map.of());
+        TestServer two = server("two", Map.of());
+        TestServer three = server("three", Map.of());
+        one.bootstrap(two, three);
+        IncompleteWal.crash(false, 2, one, two, three);
+        promote(two);
+        two.sql("SELECT pg_create_physical_replication_slot('three', true)");
+        IncompleteWal.join(three, two);
+        three.sql("SELECT pg_wal_replay_pause()");
+
+        two.sql("CREATE TABLE public.t ()");
+        for (int written = 0; written < 40; written += megabytes) {
+            two.sql("SELECT pg_logical_emit_message(true, '', repeat('x', " + megabytes + " << 20))");
+        }
+        Lsn end = two.primary().position();
+        three.await(
+                "the WAL",
+                seen -> seen instanceof LocalPostgres.Standby s && !s.received().isBefore(end));
+
+        assertThat(three.manager.facts().walGap()).isFalse();
     }
 
     @Test
