@@ -34,7 +34,7 @@ record OverwrittenWal(
     /// @param exact false if the fork may be later, in a segment that the source has removed
     record Found(Fork fork, boolean exact) {}
 
-    /// @param sourceEnd the end of the source's WAL
+    /// @param sourceEnd the end of the source's WAL, read after the local server has stopped
     /// @return null if the WAL is equal, or if either server has removed all that would differ
     @Nullable Found fork(Lsn sourceEnd, int pageSize)
             throws IOException, SQLException, InterruptedException {
@@ -70,16 +70,9 @@ record OverwrittenWal(
             }
             first = false;
         }
-        return isAheadOfPrimary(own, sourceEnd)
+        return own.isAfter(sourceEnd) && source.checks().refusal(address) == null
                 ? new Found(new Fork(wal.timeline(), sourceEnd), true)
                 : null;
-    }
-
-    /// The source is asked again, because the local server may have streamed from it meanwhile.
-    private boolean isAheadOfPrimary(Lsn own, Lsn sourceEnd) throws SQLException {
-        return own.isAfter(sourceEnd)
-                && source.checks().refusal(address) == null
-                && own.isAfter(source.history(address).position());
     }
 
     /// A standby may never receive the padding, and keeps the bytes of a recycled file there.
