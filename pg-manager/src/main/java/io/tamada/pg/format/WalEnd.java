@@ -32,8 +32,9 @@ public final class WalEnd {
     /// The next byte to read.
     private long at;
 
-    /// The end of the last switch record that was read.
-    private long padding = -1;
+    /// @param end that of the last complete record, with its padding
+    /// @param padding where that padding begins; null unless the record is a switch
+    private record Scan(Lsn end, @Nullable Lsn padding) {}
 
     public WalEnd(Path directory, Timeline timeline, long segmentSize, int pageSize) {
         this.directory = directory;
@@ -51,9 +52,9 @@ public final class WalEnd {
             last++;
         }
         for (long segment = last; segment >= Math.max(0, first - 1); segment--) {
-            Lsn end = scan(segment * segmentSize, Long.MAX_VALUE);
-            if (end != null) {
-                return end;
+            Scan scan = scan(segment * segmentSize, Long.MAX_VALUE);
+            if (scan != null) {
+                return scan.end();
             }
         }
         return null;
@@ -68,28 +69,27 @@ public final class WalEnd {
 
     /// Returns where the records of a segment end if a switch pads its rest; otherwise null.
     public @Nullable Lsn paddingOf(Lsn segment) throws IOException {
-        padding = -1;
-        var _ = scan(segment.value(), segment.value() + segmentSize);
-        return padding < 0 ? null : Lsn.of(padding);
+        Scan scan = scan(segment.value(), segment.value() + segmentSize);
+        return scan == null ? null : scan.padding();
     }
 
     /// Whether the records of a segment go on without a break to its end.
     public boolean leadsThrough(Lsn segment) throws IOException {
         long limit = segment.value() + segmentSize;
-        Lsn end = scan(segment.value(), limit);
+        Scan scan = scan(segment.value(), limit);
         // The last record may be incomplete, or the only one.
-        return end == null ? at >= limit : end.value() >= limit || at >= limit + page.capacity();
+        return scan == null ? at >= limit : scan.end().value() >= limit || at >= limit + page.capacity();
     }
 
     /// @param limit no record is read that begins there or later
-    private @Nullable Lsn scan(long segment, long limit) throws IOException {
+    private @Nullable Scan scan(long segment, long limit) throws IOException {
         at = segment;
         if (!load(at)
                 || (hasFlag(CONTINUES_RECORD)
                         && !read(page.getInt(PAGE_REMAINING), true, _ -> {}))) {
             return null;
         }
-        Lsn end = null;
+        Scan scan = null;
         long previous = -1;
         while (at < limit) {
             at = aligned(at);
@@ -113,17 +113,18 @@ public final class WalEnd {
             }
             sum.update(header.slice(0, RecordHeader.CHECKSUM));
             if (!valid || (int) sum.getValue() != header.getInt(RecordHeader.CHECKSUM)) {
-                return end;
+                return scan;
             }
             previous = start;
             at = aligned(at);
+            Lsn padding = null;
             if (RecordHeader.of(header).isSwitch()) {
-                padding = at;
+                padding = Lsn.of(at);
                 at = Math.ceilDiv(at, segmentSize) * segmentSize;
             }
-            end = Lsn.of(at);
+            scan = new Scan(Lsn.of(at), padding);
         }
-        return end;
+        return scan;
     }
 
     /// The rest of a page in a recycled file holds valid records from at least one segment earlier.

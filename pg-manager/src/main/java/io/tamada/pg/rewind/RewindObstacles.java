@@ -30,42 +30,45 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
     private static final int NAMES_PER_QUERY = 200;
 
     private interface Check {
-        @Nullable String obstacle() throws IOException, SQLException;
+        @Nullable String obstacle(RewindObstacles of) throws IOException, SQLException;
     }
 
     /// Changes nothing. What cannot be examined is no obstacle.
     ///
     /// @return the obstacle and its remedy; null if none was found
     static @Nullable String find(DataDirectory data, RewindSource source, ServerAddress address) {
+        return first(
+                data,
+                source,
+                address,
+                List.of(
+                        RewindObstacles::linkedInside,
+                        RewindObstacles::newTablespace,
+                        RewindObstacles::ofTarget,
+                        RewindObstacles::ofSource,
+                        RewindObstacles::space));
+    }
+
+    /// The same for the free space alone, which shrinks when WAL is saved.
+    static @Nullable String ofSpace(
+            DataDirectory data, RewindSource source, ServerAddress address) {
+        return first(data, source, address, List.of(RewindObstacles::space));
+    }
+
+    private static @Nullable String first(
+            DataDirectory data, RewindSource source, ServerAddress address, List<Check> checks) {
         try (RemoteSession session = source.asRewind(address, SourceContent.TIMEOUT)) {
-            return new RewindObstacles(data, new SourceContent(session)).first();
+            return new RewindObstacles(data, new SourceContent(session)).first(checks);
         } catch (SQLException e) {
             skipped(e);
             return null;
         }
     }
 
-    /// The same for the free space alone, which shrinks when WAL is saved.
-    static @Nullable String ofSpace(
-            DataDirectory data, RewindSource source, ServerAddress address) {
-        try (RemoteSession session = source.asRewind(address, SourceContent.TIMEOUT)) {
-            return new RewindObstacles(data, new SourceContent(session)).space();
-        } catch (IOException | SQLException e) {
-            skipped(e);
-            return null;
-        }
-    }
-
-    private @Nullable String first() {
-        for (Check check :
-                List.<Check>of(
-                        this::linkedInside,
-                        this::newTablespace,
-                        this::ofTarget,
-                        this::ofSource,
-                        this::space)) {
+    private @Nullable String first(List<Check> checks) {
+        for (Check check : checks) {
             try {
-                String obstacle = check.obstacle();
+                String obstacle = check.obstacle(this);
                 if (obstacle != null) {
                     return obstacle;
                 }
