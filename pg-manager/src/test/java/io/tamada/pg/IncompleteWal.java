@@ -7,7 +7,6 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.pg.format.WalSegment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,14 +31,12 @@ public final class IncompleteWal {
     /// @param inLastPage whether the record begins in the last page, as a small one would
     public static String crash(boolean inLastPage, TestServer primary, TestServer... standbys)
             throws IOException {
-        return crash(inLastPage, 1, primary, standbys);
+        primary.sql("SELECT pg_switch_wal()");
+        return crashInPresentSegment(inLastPage, primary, standbys);
     }
 
-    /// @param segments how many the record has reached
-    public static String crash(
-            boolean inLastPage, int segments, TestServer primary, TestServer... standbys)
-            throws IOException {
-        primary.sql("SELECT pg_switch_wal()");
+    public static String crashInPresentSegment(
+            boolean inLastPage, TestServer primary, TestServer... standbys) throws IOException {
         primary.sql("CREATE TABLE public.before_crash ()");
         if (inLastPage) {
             long used = Lsn.parse(primary.sql("SELECT pg_current_wal_insert_lsn()")).value() % SIZE;
@@ -53,24 +50,19 @@ public final class IncompleteWal {
                     seen -> seen instanceof LocalPostgres.Standby s && !s.replayed().isBefore(end));
             standby.succeed(ServerFixture.FAST);
         }
-        Lsn begin = Lsn.parse(primary.sql("SELECT pg_current_wal_insert_lsn()"));
-        primary.sql("SELECT pg_logical_emit_message(true, '', repeat('x', " + segments * SIZE + "))");
+        String last = primary.sql("SELECT pg_walfile_name(pg_current_wal_insert_lsn())");
+        String next =
+                primary.sql(
+                        "SELECT pg_walfile_name(pg_logical_emit_message(true, '', repeat('x', 16 << 20)))");
         assertThat(primary.manager.fence(primary.soon())).isTrue();
         Path wal = primary.site().data.walDirectory();
-        String last = "";
-        WalSegment segment = WalSegment.containing(Timeline.FIRST, begin, SIZE);
-        for (int i = 0; i < segments; i++, segment = segment.next()) {
-            last = segment.name();
-            for (TestServer standby : standbys) {
-                Files.copy(
-                        wal.resolve(last),
-                        standby.site().data.walDirectory().resolve(last),
-                        StandardCopyOption.REPLACE_EXISTING);
-            }
+        Files.delete(wal.resolve(next));
+        for (TestServer standby : standbys) {
+            Files.copy(
+                    wal.resolve(last),
+                    standby.site().data.walDirectory().resolve(last),
+                    StandardCopyOption.REPLACE_EXISTING);
         }
-        Files.delete(wal.resolve(segment.name()));
-        // The rest of the record may have reached one more.
-        Files.deleteIfExists(wal.resolve(segment.next().name()));
         return last;
     }
 

@@ -78,7 +78,9 @@ public final class WalEnd {
         long limit = segment.value() + segmentSize;
         Scan scan = scan(segment.value(), limit);
         // The last record may be incomplete, or the only one.
-        return scan == null ? at >= limit : scan.end().value() >= limit || at >= limit + page.capacity();
+        return scan == null
+                ? at >= limit
+                : scan.end().value() >= limit || at >= limit + page.capacity();
     }
 
     /// @param limit no record is read that begins there or later

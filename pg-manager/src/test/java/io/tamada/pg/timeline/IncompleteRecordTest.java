@@ -108,21 +108,29 @@ class IncompleteRecordTest extends ServerFixture {
         TestServer two = server("two", Map.of());
         TestServer three = server("three", Map.of());
         one.bootstrap(two, three);
-        IncompleteWal.crash(false, 2, one, two, three);
+        one.sql("SELECT pg_switch_wal()");
+        for (int written = 0; written < 20; written += megabytes) {
+            one.sql(
+                    "SELECT pg_logical_emit_message(true, '', repeat('x', "
+                            + megabytes
+                            + " << 20))");
+        }
+        IncompleteWal.crashInPresentSegment(false, one, two, three);
         promote(two);
         two.sql("SELECT pg_create_physical_replication_slot('three', true)");
         IncompleteWal.join(three, two);
-        three.sql("SELECT pg_wal_replay_pause()");
+        three.sql("ALTER SYSTEM SET recovery_min_apply_delay = '1h'");
+        three.sql("SELECT pg_reload_conf()");
+        three.await("the delay", _ -> three.sql("SHOW recovery_min_apply_delay").equals("1h"));
 
         two.sql("CREATE TABLE public.t ()");
-        for (int written = 0; written < 40; written += megabytes) {
-            two.sql("SELECT pg_logical_emit_message(true, '', repeat('x', " + megabytes + " << 20))");
-        }
+        two.sql("SELECT pg_logical_emit_message(true, '', repeat('x', 16 << 20))");
         Lsn end = two.primary().position();
         three.await(
                 "the WAL",
                 seen -> seen instanceof LocalPostgres.Standby s && !s.received().isBefore(end));
 
+        assertThat(three.sql("SELECT to_regclass('public.t') IS NULL")).isEqualTo("t");
         assertThat(three.manager.facts().walGap()).isFalse();
     }
 
