@@ -78,6 +78,10 @@ public enum Action {
             InPause.ALLOWED,
             "kill an archive command that the agent has started",
             "it delivers a former primary's WAL, and has delayed a rewind, a clone or the agent's exit by pg_ctl_timeout"),
+    KILL_ARCHIVE_WORKER(
+            InPause.ALLOWED,
+            "kill the background worker of pgBackRest's archive-async",
+            "a rewind or a clone is about to replace the WAL that it reads, and the agent has archived or copied that WAL"),
     DISCARD_UNAUTHORIZED_WAL(
             InPause.ALLOWED,
             "leave WAL out of the archive",

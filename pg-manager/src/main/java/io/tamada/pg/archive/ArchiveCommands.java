@@ -1,5 +1,6 @@
 package io.tamada.pg.archive;
 
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.file.RestoreGate;
@@ -87,7 +88,10 @@ final class ArchiveCommands {
         WalQueue wal = new WalQueue(data.walDirectory());
         for (String name :
                 Stream.concat(wal.waiting().stream(), Stream.of(segment)).distinct().toList()) {
-            String problem = archive(command, wal.file(name));
+            String problem =
+                    Files.exists(wal.ready(name))
+                            ? archive(command, wal.file(name))
+                            : archiveAlone(command, wal.file(name));
             if (problem != null) {
                 return problem;
             }
@@ -132,6 +136,23 @@ final class ArchiveCommands {
                 : value;
     }
 
+    /// Whether the command can be given the files of a queue where they are.
+    boolean reaches(WalQueue queue) {
+        return queue.directory().equals(data.walDirectory());
+    }
+
+    /// Like [#archive], and the command sees no other file that waits.
+    @Nullable String archiveAlone(String command, Path file) throws InterruptedException {
+        try (Outbox outbox = new Outbox(data, file)) {
+            return archive(command, outbox.fill());
+        } catch (IOException e) {
+            return "could not prepare %s for archive_command: %s"
+                    .formatted(file.getFileName(), Errors.text(e));
+        }
+    }
+
+    /// The command may also archive the other files that are ready in that directory.
+    ///
     /// The result omits the command's output, because it is published and must contain no secrets.
     ///
     /// @return null on success

@@ -329,6 +329,12 @@ final class Delivery implements AutoCloseable {
     /// @return null if the WAL may be removed, otherwise the reason and its remedy
     @Nullable String rescue(boolean ofCluster, @Nullable SourceHistory source)
             throws InterruptedException {
+        String obstacle = moveOut(ofCluster, source);
+        return obstacle != null ? obstacle : ArchiveWorkers.end(data, actions);
+    }
+
+    private @Nullable String moveOut(boolean ofCluster, @Nullable SourceHistory source)
+            throws InterruptedException {
         Backlog backlog = backlog();
         String error = null;
         try {

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +100,7 @@ final class DeliveryRound {
             throws IOException, InterruptedException {
         String command = null;
         int failures = 0;
+        boolean inPlace = commands.reaches(queue) && areAllDue(queue, names);
         for (String name : names) {
             if (failures == FAILURES_MAX || ends.getAsBoolean()) {
                 return;
@@ -108,7 +110,10 @@ final class DeliveryRound {
                 receipt.settle(name);
             } else if (fate instanceof Fate.Deliver && !ends.getAsBoolean()) {
                 command = command == null ? commands.command() : command;
-                String failure = commands.archive(command, queue.file(name));
+                String failure =
+                        inPlace
+                                ? commands.archive(command, queue.file(name))
+                                : commands.archiveAlone(command, queue.file(name));
                 if (failure == null) {
                     receipt.settle(name);
                 } else {
@@ -119,8 +124,23 @@ final class DeliveryRound {
         }
     }
 
+    /// Whether an archiver that works ahead may take every file that waits.
+    private boolean areAllDue(WalQueue queue, List<String> names) throws IOException {
+        for (String name : names) {
+            if (!(ArchivePlan.fate(name, isPlaceholder(queue, name), course, Answer.NOT_ASKED)
+                    instanceof Fate.Deliver)) {
+                return false;
+            }
+        }
+        return Set.copyOf(names).containsAll(queue.waiting());
+    }
+
+    private static boolean isPlaceholder(WalQueue queue, String name) throws IOException {
+        return WalQueue.isHistory(name) && !HistoryFiles.isReal(queue.file(name));
+    }
+
     private Fate fate(WalQueue queue, String name) throws IOException, InterruptedException {
-        boolean placeholder = WalQueue.isHistory(name) && !HistoryFiles.isReal(queue.file(name));
+        boolean placeholder = isPlaceholder(queue, name);
         Fate fate = ArchivePlan.fate(name, placeholder, course, Answer.NOT_ASKED);
         if (!(fate instanceof Fate.Ask(String other))) {
             return fate;

@@ -1,0 +1,60 @@
+package io.tamada.pg.archive;
+
+import io.tamada.pg.action.Action;
+import io.tamada.pg.action.Actions;
+import io.tamada.pg.action.Effects;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.os.FileId;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.server.ServerProcesses;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Ends the workers of pgBackRest's `archive-async`, which outlive their command and the server.
+///
+/// Such a worker reads a segment twice, for its checksum and for the copy. If `pg_rewind` empties
+/// the file meanwhile, the archive gets a short copy under the right checksum, and later takes the
+/// whole segment for a duplicate. A worker that is killed leaves only a temporary file.
+final class ArchiveWorkers {
+
+    private static final Duration EXIT_WAIT = Duration.ofSeconds(10);
+
+    private ArchiveWorkers() {}
+
+    /// For a stopped server whose WAL is about to be replaced.
+    ///
+    /// @return null if none is left, otherwise the reason and its remedy
+    static @Nullable String end(DataDirectory data, Actions actions) throws InterruptedException {
+        FileId wal = FileId.of(data.walDirectory());
+        List<OsProcess> workers =
+                OsProcess.withArgument("pgbackrest", List.of("archive-push:async")).stream()
+                        .filter(worker -> wal != null && reads(worker, wal))
+                        .toList();
+        List<OsProcess> all = ServerProcesses.withDescendants(workers);
+        var _ =
+                actions.perform(
+                        Action.KILL_ARCHIVE_WORKER,
+                        "it reads " + data.walDirectory() + ", which is about to be replaced",
+                        Effects.killTrees(workers));
+        for (OsProcess process : all) {
+            if (!process.awaitExit(EXIT_WAIT)) {
+                return "pgBackRest still reads the WAL that would be replaced: wait for process %d, or end it"
+                        .formatted(process.pid());
+            }
+        }
+        return null;
+    }
+
+    /// It is given the WAL directory, or an [Outbox] that may be gone.
+    private static boolean reads(OsProcess worker, FileId wal) {
+        return worker.arguments().stream()
+                .filter(argument -> argument.startsWith("/"))
+                .map(Path::of)
+                .flatMap(
+                        path -> Stream.concat(Stream.of(path), Stream.ofNullable(path.getParent())))
+                .anyMatch(path -> wal.equals(FileId.of(path)));
+    }
+}
