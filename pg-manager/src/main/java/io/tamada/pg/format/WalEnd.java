@@ -129,9 +129,9 @@ public final class WalEnd {
         return scan;
     }
 
-    /// The rest of a page in a recycled file holds valid records from at least one segment earlier.
-    /// A record that is larger than a segment begins as early, but ends here. The first record that
-    /// `initdb` writes has no link.
+    /// The rest of the last page in a recycled file holds valid records from at least one segment
+    /// earlier. A record that is larger than a segment begins as early, but ends here; its start
+    /// may be on another timeline. The first record that `initdb` writes has no link.
     private boolean follows(long link, long previous, long start) throws IOException {
         if (link == 0 && start == segmentSize + LONG_PAGE_HEADER) {
             return true;
@@ -140,7 +140,9 @@ public final class WalEnd {
             return link == previous;
         }
         long earliest = start - segmentSize;
-        return link < start && (link > earliest || link + lengthAt(link) > earliest);
+        long nextPage = start - start % page.capacity() + page.capacity();
+        return link < start
+                && (link > earliest || load(nextPage) || link + lengthAt(link) > earliest);
     }
 
     /// Returns the length of a record; 0 if its page is gone.
