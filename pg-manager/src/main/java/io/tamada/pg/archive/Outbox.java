@@ -1,6 +1,5 @@
 package io.tamada.pg.archive;
 
-import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.internal.SideFile;
@@ -8,6 +7,7 @@ import io.tamada.pg.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /// Shows `archive_command` one file, with its `.ready` status and without any other.
 ///
@@ -31,7 +31,12 @@ final class Outbox implements AutoCloseable {
     Path fill() throws IOException {
         WalQueue queue = new WalQueue(scratch.path());
         Path file = queue.file(name());
-        DurableFiles.createDirectories(queue.statuses());
+        // The WAL directory is not created again if somebody has removed the data.
+        for (Path directory : List.of(queue.directory(), queue.statuses())) {
+            if (!Files.isDirectory(directory)) {
+                Files.createDirectory(directory);
+            }
+        }
         Files.deleteIfExists(file);
         try {
             Files.createLink(file, original);
