@@ -20,7 +20,9 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -154,8 +156,6 @@ final class Api implements AutoCloseable {
     private Answer retried(ApiRequest request, Deadline by) throws InterruptedException {
         Answer answer = called(request, by);
         if (answer instanceof Answer.Answered answered && answered.status() == 401) {
-            // One server may be alone in this, for example with a wrong clock or signing key.
-            servers.order().leave(servers.current());
             renewCredentials();
             return called(request, by);
         }
@@ -163,11 +163,21 @@ final class Api implements AutoCloseable {
     }
 
     private Answer called(ApiRequest request, Deadline by) throws InterruptedException {
+        Set<HttpUrl> rejecting = ConcurrentHashMap.newKeySet();
         Result<Answer.Answered> result =
                 calls.call(
                         request.verb().isRead() ? Repeat.HARMLESS : Repeat.NEVER,
                         by,
-                        (server, permit) -> send(request, server, permit, by));
+                        (server, permit) -> {
+                            Outcome<Answer.Answered> outcome = send(request, server, permit, by);
+                            if (outcome.response() instanceof Answer.Answered answered
+                                    && answered.status() == 401) {
+                                rejecting.add(server);
+                            }
+                            return outcome;
+                        });
+        // One server may be alone in this, for example with a wrong clock or signing key.
+        rejecting.forEach(servers.order()::leave);
         Answer.Answered response = result.response();
         if (response != null) {
             return response;
