@@ -1,6 +1,7 @@
 package io.tamada.pg.config;
 
 import io.tamada.ha.limits.Input;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Upstream;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.file.DecodingGate;
@@ -75,11 +76,13 @@ final class HeldBackCommits {
     boolean answered(SqlProbe.Facts facts) {
         SqlProbe.Receiver receiver = facts.receiver();
         // A receiver starts at the beginning of a segment, so it also streams from an upstream that
-        // lacks the rest of it.
+        // lacks the rest of it. If the WAL ends there, only the upstream's own position tells.
         boolean streams =
                 receiver != null
                         && receiver.status().equals("streaming")
-                        && !facts.received().isBefore(facts.replayed());
+                        && !facts.received().isBefore(facts.replayed())
+                        && receiver.sourceEnd() instanceof Lsn end
+                        && !end.isBefore(facts.replayed());
         needless =
                 "".equals(facts.outputPlugins())
                         && (!facts.standby() || streams || facts.withFailoverOption().isEmpty())
