@@ -145,12 +145,19 @@ public final class WalEnd {
                 && (link > earliest || load(nextPage) || link + lengthAt(link) > earliest);
     }
 
-    /// Returns the length of a record; 0 if its page is gone.
+    /// Returns the length of a record, on the latest timeline that has its page; 0 if none has.
     private long lengthAt(long record) throws IOException {
         int offset = (int) (record % page.capacity());
-        return record > 0 && record == aligned(record) && load(record - offset)
-                ? page.getInt(offset)
-                : 0;
+        if (record <= 0 || record != aligned(record)) {
+            return 0;
+        }
+        for (int number = timeline.value(); number > 0; number--) {
+            WalEnd wal = new WalEnd(directory, Timeline.of(number), segmentSize, page.capacity());
+            if (wal.load(record - offset)) {
+                return wal.page.getInt(offset);
+            }
+        }
+        return 0;
     }
 
     /// Reads the next bytes of a record, without the page headers.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
@@ -11,10 +12,13 @@ import io.tamada.pg.IncompleteWal;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
+import io.tamada.pg.format.WalEnd;
+import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.guard.Leases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -132,6 +136,31 @@ class IncompleteRecordTest extends ServerFixture {
 
         assertThat(three.sql("SELECT to_regclass('public.t') IS NULL")).isEqualTo("t");
         assertThat(three.manager.facts().walGap()).isFalse();
+    }
+
+    @Test
+    void theEndIsFoundJustAfterALargeRecordOfTheParentTimeline() throws Exception {
+        TestServer one = server("one", Map.of());
+        TestServer two = server("two", Map.of());
+        one.bootstrap(two);
+        one.sql("SELECT pg_logical_emit_message(true, '', repeat('x', 40 << 20))");
+        Lsn fork = one.primary().position();
+        two.await(
+                "the WAL",
+                seen -> seen instanceof LocalPostgres.Standby s && !s.replayed().isBefore(fork));
+        two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        assertThat(two.manager.fence(two.soon())).isTrue();
+        Path wal = two.site().data.walDirectory();
+        long size = two.site().data.segmentSize();
+        // As if the new timeline had not yet left its first page.
+        Path first = wal.resolve(WalSegment.name(Timeline.of(2), fork, size));
+        byte[] bytes = Files.readAllBytes(first);
+        Arrays.fill(bytes, (int) (fork.value() % size / 8192 + 1) * 8192, bytes.length, (byte) 0);
+        Files.write(first, bytes);
+
+        Lsn end = new WalEnd(wal, Timeline.of(2), size, 8192).after(fork);
+
+        assertThat(end).isGreaterThanOrEqualTo(fork);
     }
 
     @Test
