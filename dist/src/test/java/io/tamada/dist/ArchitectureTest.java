@@ -220,6 +220,7 @@ class ArchitectureTest {
     private static final Set<String> DELETE_DIRECTLY =
             Set.of(
                     // The agent's own temporary files, and the files of initdb in an upgrade.
+                    "Outbox.removeAll",
                     "SavedWal.save",
                     "SavedWal.write",
                     "LogicalSlotCopy.create",

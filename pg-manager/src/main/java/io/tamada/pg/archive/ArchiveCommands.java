@@ -144,11 +144,24 @@ final class ArchiveCommands {
     /// Like [#archive], and the command sees no other file that waits.
     @Nullable String archiveAlone(String command, Path file) throws InterruptedException {
         try (Outbox outbox = new Outbox(data, file)) {
-            return archive(command, outbox.fill());
+            return wouldTakeAnother(command, file)
+                    ? "archive_command has no %%p, and would archive another %s than the one that was kept for it"
+                            .formatted(file.getFileName())
+                    : archive(command, outbox.fill());
         } catch (IOException e) {
             return "could not prepare %s for archive_command: %s"
                     .formatted(file.getFileName(), Errors.text(e));
         }
+    }
+
+    /// A command that knows only the name reads the WAL directory, where a rewind or a clone may
+    /// have put other content under it.
+    private boolean wouldTakeAnother(String command, Path file) throws IOException {
+        Path local = data.walDirectory().resolve(String.valueOf(file.getFileName()));
+        return command.contains("%f")
+                && !command.contains("%p")
+                && Files.exists(local)
+                && Files.mismatch(local, file) >= 0;
     }
 
     /// The command may also archive the other files that are ready in that directory.

@@ -330,7 +330,15 @@ final class Delivery implements AutoCloseable {
     @Nullable String rescue(boolean ofCluster, @Nullable SourceHistory source)
             throws InterruptedException {
         String obstacle = moveOut(ofCluster, source);
-        return obstacle != null ? obstacle : ArchiveWorkers.end(data, actions);
+        if (obstacle != null) {
+            return obstacle;
+        }
+        try {
+            Outbox.removeAll(data);
+        } catch (IOException e) {
+            return "could not remove a temporary directory among the WAL: " + Errors.text(e);
+        }
+        return ArchiveWorkers.end(data, actions);
     }
 
     private @Nullable String moveOut(boolean ofCluster, @Nullable SourceHistory source)

@@ -3,6 +3,7 @@ package io.tamada.pg.archive;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,18 @@ final class Outbox implements AutoCloseable {
     Outbox(DataDirectory data, Path original) {
         this.original = original;
         scratch = new ScratchDirectory(SideFile.OUTBOX.of(data.walDirectory(), name()));
+    }
+
+    /// Removes those that a killed agent has left. Such a link may lead to a recycled segment,
+    /// which `pg_rewind` would overwrite with the source's file of the link's name.
+    static void removeAll(DataDirectory data) throws IOException {
+        FileTrees.each(
+                data.walDirectory(),
+                entry -> {
+                    if (SideFile.OUTBOX.hasName(String.valueOf(entry.getFileName()))) {
+                        FileTrees.delete(entry);
+                    }
+                });
     }
 
     private String name() {

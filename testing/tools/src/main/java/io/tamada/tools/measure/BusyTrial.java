@@ -69,7 +69,9 @@ final class BusyTrial implements AutoCloseable {
                         // The archive takes its time, and only notes the name.
                         .parameters(
                                 "archive_mode: 'on'",
-                                "archive_command: 'sleep 0.1 && touch " + archive + "/%f'");
+                                "archive_command: 'sleep 0.1 && test -e %p && touch "
+                                        + archive
+                                        + "/%f'");
         cluster =
                 (contender.isEmbedded()
                                 ? builder.dynamic(
