@@ -71,6 +71,8 @@ final class Attempt {
     /// told from an invalid setting.
     private Session logIn(ConnectionSettings settings, ClusterWatcher watcher) throws SQLException {
         Properties properties = settings.forDriver();
+        // pgjdbc then sends application_name with the login, and spares a round trip for it.
+        properties.putIfAbsent("assumeMinServerVersion", "9.0");
         TrustedHostVerifier.install(
                 properties, candidate.address(), watcher.trustedHosts(candidate));
         Connection connection =
