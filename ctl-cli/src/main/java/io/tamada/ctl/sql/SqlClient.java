@@ -52,25 +52,18 @@ public record SqlClient(
     /// Initializes, in the background, what takes most of a JVM's first login: the driver, the
     /// locale data of its calendar, and the key derivation of SCRAM.
     public static void warmUp() {
-        Thread _ =
-                PlatformThreads.start(
-                        "driver-start",
-                        () -> {
-                            var _ = DriverManager.getDrivers();
-                            var _ = new GregorianCalendar();
-                            try {
-                                var _ =
-                                        SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                                                .generateSecret(
-                                                        new PBEKeySpec(
-                                                                new char[] {' '},
-                                                                new byte[16],
-                                                                1000,
-                                                                256));
-                            } catch (GeneralSecurityException _) {
-                                // A login that needs it reports that.
-                            }
-                        });
+        Thread _ = PlatformThreads.start("driver-start", SqlClient::initialize);
+    }
+
+    private static void initialize() {
+        var _ = DriverManager.getDrivers();
+        var _ = new GregorianCalendar();
+        try {
+            var password = new PBEKeySpec(new char[] {' '}, new byte[16], 1000, 256);
+            var _ = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(password);
+        } catch (GeneralSecurityException _) {
+            // A login that needs it reports that.
+        }
     }
 
     /// @param recovery the required result of `pg_is_in_recovery()`; null for any
