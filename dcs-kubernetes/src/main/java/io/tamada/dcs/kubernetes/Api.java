@@ -170,8 +170,8 @@ final class Api implements AutoCloseable {
                         by,
                         (server, permit) -> {
                             Outcome<Answer.Answered> outcome = send(request, server, permit, by);
-                            if (outcome.response() instanceof Answer.Answered answered
-                                    && answered.status() == 401) {
+                            Answer.Answered answered = outcome.response();
+                            if (answered != null && answered.status() == 401) {
                                 rejecting.add(server);
                             }
                             return outcome;

@@ -1,7 +1,6 @@
 package io.tamada.pg.config;
 
 import io.tamada.ha.limits.Input;
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Upstream;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.file.DecodingGate;
@@ -81,8 +80,8 @@ final class HeldBackCommits {
                 receiver != null
                         && receiver.status().equals("streaming")
                         && !facts.received().isBefore(facts.replayed())
-                        && receiver.sourceEnd() instanceof Lsn end
-                        && !end.isBefore(facts.replayed());
+                        && receiver.sourceEnd() != null
+                        && !receiver.sourceEnd().isBefore(facts.replayed());
         needless =
                 "".equals(facts.outputPlugins())
                         && (!facts.standby() || streams || facts.withFailoverOption().isEmpty())
