@@ -127,10 +127,7 @@ public final class Rehearsals implements AutoCloseable {
             }
             if (before != null
                     && !(Objects.equals(before.view().leaderName(), view.leaderName())
-                            && before.status()
-                                    .settings()
-                                    .document()
-                                    .equals(status.settings().document()))) {
+                            && hasSameSettings(before, status))) {
                 calm = Deadline.after(node.time(), AFTER_CHANGE);
             }
             before = own(status, view, before);
@@ -140,13 +137,17 @@ public final class Rehearsals implements AutoCloseable {
         }
     }
 
+    private static boolean hasSameSettings(PeerRehearsal.Own before, HaStatus status) {
+        return before.status().settings().document().equals(status.settings().document());
+    }
+
     /// Parses the settings only when they have changed.
     private PeerRehearsal.Own own(
             HaStatus status, ClusterView view, PeerRehearsal.@Nullable Own before) {
         Instant configured = configuredAt;
         if (before != null
                 && before.configuredAt().equals(configured)
-                && before.status().settings().document().equals(status.settings().document())
+                && hasSameSettings(before, status)
                 && Objects.equals(before.status().systemId(), status.systemId())) {
             return new PeerRehearsal.Own(
                     status, view, configured, before.postgresql(), before.logins());
