@@ -118,7 +118,7 @@ undo_restore() {
     leader=$(primary)
     target='2020-01-01 00:00:00+00' is_refused 'The restore has failed' Restore
     for host in "${members[@]}"; do
-        block recovery 'The DCS lost its data' | grep 'on every host' | run "$host"
+        block recovery 'The DCS lost its data' | grep -v 'systemctl start' | run "$host"
     done
     for host in "${members[@]}"; do
         run "$host" <<<'cd /etc/tamada; [ ! -e restore.json ] || { rm restore.json; cp node.yml.before-restore node.yml; }
