@@ -22,6 +22,9 @@ for host in "${members[@]}"; do
     on "$host" systemctl --quiet enable --now tamada
 done
 eventually has_standbys 2
+# Only a quorum standby is sure to have every commit.
+has_quorum() { [ "$(on 1 tamadactl list | grep -c '| Quorum Standby ')" = 2 ]; }
+eventually has_quorum
 
 say "Shutting down the primary's host"
 leader=$(primary)

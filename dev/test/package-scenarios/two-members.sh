@@ -21,6 +21,9 @@ on 2 systemctl --quiet enable --now tamada
 eventually has_standbys 1
 is_voter() { on 2 tamadactl store-servers | grep -F "$1"; }
 eventually is_voter 10.0.0.2:2222
+# Only a synchronous standby can be promoted.
+is_synchronous() { on 2 tamadactl list | grep '^| node2 .*| Sync Standby '; }
+eventually is_synchronous
 eventually doctor 2
 
 # shellcheck disable=SC2016 # expanded on that host

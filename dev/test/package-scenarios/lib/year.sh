@@ -235,7 +235,10 @@ upgrade_package() {
         dpkg-deb -Znone --build "$work/newer" "$work/host$host/tamada_NEWER_amd64.deb" >/dev/null
     done
     on 1 chmod 751 /etc/tamada /var/lib/tamada /var/lib/postgresql
-    block upgrades 'Upgrade the agent' | by_line
+    block upgrades 'Upgrade the agent' | grep -v 'tamadactl resume' | by_line
+    # The manual's condition for the last command.
+    eventually on 1 sh -c 'tamadactl list | grep "| Leader  *| running "'
+    block upgrades 'Upgrade the agent' | grep 'tamadactl resume' | run 1
     run 1 <<<'[ "$(stat -c %a /etc/tamada /var/lib/tamada /var/lib/postgresql | sort -u)" = 751 ]'
 }
 
