@@ -195,11 +195,7 @@ class RehearsalTest {
                 awaitOneAlarm(
                         survivor,
                         "only if it is gone for good, remove it: tamadactl remove-member"));
-        paste(
-                survivor,
-                awaitOneAlarm(
-                        survivor,
-                        "only if it is gone for good, remove it: tamadactl remove-store-server"));
+        awaitOneAlarm(survivor, "run at least three voters of the embedded DCS");
         assertThat(list(survivor)).doesNotContain("gone for good");
 
         primary.killHost();
@@ -219,7 +215,7 @@ class RehearsalTest {
         today.start();
         cluster.awaitPrimary();
         cluster.members().get(1).start(Programs.patroni());
-        cluster.members().get(2).start(Programs.release("efcdcbed"));
+        cluster.members().get(2).start(Programs.release("9e13c47e"));
 
         for (Member other : cluster.membersExcept(today)) {
             for (String route : List.of("status", "failsafe", "replication", "rewind")) {
@@ -243,7 +239,7 @@ class RehearsalTest {
             assertThat(other.log()).doesNotContain("Bad request", "ALARM");
         }
         assertThat(Verdicts.isRehearsed(Verdicts.awaitRecovery(cluster)))
-                .as("their own routes are unknown")
+                .as("Patroni's own routes are unknown")
                 .isFalse();
     }
 
