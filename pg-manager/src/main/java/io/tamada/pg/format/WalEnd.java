@@ -88,7 +88,8 @@ public final class WalEnd {
         at = segment;
         if (!load(at)
                 || (hasFlag(CONTINUES_RECORD)
-                        && !read(page.getInt(PAGE_REMAINING), true, _ -> {}))) {
+                        && !read(page.getInt(PAGE_REMAINING), true, _ -> {})
+                        && !isAborted(segment))) {
             return null;
         }
         Scan scan = null;
@@ -104,13 +105,7 @@ public final class WalEnd {
                             && follows(header.getLong(RecordHeader.PREVIOUS), previous, start)
                             && header.getInt(0) >= RecordHeader.BYTES
                             && read(header.getInt(0) - RecordHeader.BYTES, true, sum::update);
-            if (!valid
-                    && at > start
-                    && at % page.capacity() == 0
-                    && load(at)
-                    && hasFlag(ABORTS_RECORD)) {
-                // The primary crashed in the middle of this record, and wrote others instead of the
-                // rest.
+            if (!valid && isAborted(start)) {
                 continue;
             }
             sum.update(header.slice(0, RecordHeader.CHECKSUM));
@@ -129,9 +124,16 @@ public final class WalEnd {
         return scan;
     }
 
+    /// Whether the reading from `start` has stopped where a primary crashed in the middle of a
+    /// record, and wrote others instead of the rest.
+    private boolean isAborted(long start) throws IOException {
+        return at > start && at % page.capacity() == 0 && load(at) && hasFlag(ABORTS_RECORD);
+    }
+
     /// The rest of the last page in a recycled file holds valid records from at least one segment
     /// earlier. A record that is larger than a segment begins as early, but ends here; its start
-    /// may be on another timeline. The first record that `initdb` writes has no link.
+    /// may be on another timeline. The link also passes over an aborted record, of any size. The
+    /// first record that `initdb` writes has no link.
     private boolean follows(long link, long previous, long start) throws IOException {
         if (link == 0 && start == segmentSize + LONG_PAGE_HEADER) {
             return true;
@@ -142,7 +144,10 @@ public final class WalEnd {
         long earliest = start - segmentSize;
         long nextPage = start - start % page.capacity() + page.capacity();
         return link < start
-                && (link > earliest || load(nextPage) || link + lengthAt(link) > earliest);
+                && (link > earliest
+                        || hasFlag(ABORTS_RECORD)
+                        || load(nextPage)
+                        || link + lengthAt(link) > earliest);
     }
 
     /// Returns the length of a record, on the latest timeline that has its page; 0 if none has.

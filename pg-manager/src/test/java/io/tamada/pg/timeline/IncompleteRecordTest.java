@@ -164,6 +164,28 @@ class IncompleteRecordTest extends ServerFixture {
     }
 
     @Test
+    void theEndIsFoundAfterACrashInTheMiddleOfALargeRecord() throws Exception {
+        TestServer one = server("one", Map.of());
+        one.bootstrap();
+        one.sql("SELECT pg_switch_wal()");
+        String last =
+                one.sql(
+                        "SELECT pg_walfile_name(pg_logical_emit_message(true, '', repeat('x', 40 << 20)))");
+        assertThat(one.manager.fence(one.soon())).isTrue();
+        Path wal = one.site().data.walDirectory();
+        byte[] bytes = Files.readAllBytes(wal.resolve(last));
+        Arrays.fill(bytes, 1 << 20, bytes.length, (byte) 0);
+        Files.write(wal.resolve(last), bytes);
+        one.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+        Lsn written = one.primary().position();
+        assertThat(one.manager.fence(one.soon())).isTrue();
+
+        Lsn end = new WalEnd(wal, Timeline.of(1), bytes.length, 8192).after(written);
+
+        assertThat(end).isGreaterThanOrEqualTo(written);
+    }
+
+    @Test
     void commitsAfterTheForkPointAreNotHidden() throws Exception {
         TestServer one = server("one", Map.of());
         TestServer two = server("two", Map.of());
