@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -142,12 +143,15 @@ final class ArchiveCommands {
     }
 
     /// Like [#archive], and the command sees no other file that waits.
+    ///
+    /// pgBackRest is told to start no worker. It would share its results with that of the server's
+    /// archiver, and each deletes those for files that it does not see.
     @Nullable String archiveAlone(String command, Path file) throws InterruptedException {
         try (Outbox outbox = new Outbox(data, file)) {
             return wouldTakeAnother(command, file)
                     ? "archive_command has no %%p, and would archive another %s than the one that was kept for it"
                             .formatted(file.getFileName())
-                    : archive(command, outbox.fill());
+                    : archive(command, outbox.fill(), Map.of("PGBACKREST_ARCHIVE_ASYNC", "n"));
         } catch (IOException e) {
             return "could not prepare %s for archive_command: %s"
                     .formatted(file.getFileName(), Errors.text(e));
@@ -170,13 +174,19 @@ final class ArchiveCommands {
     ///
     /// @return null on success
     @Nullable String archive(String command, Path file) throws InterruptedException {
+        return archive(command, file, Map.of());
+    }
+
+    private @Nullable String archive(String command, Path file, Map<String, String> variables)
+            throws InterruptedException {
         if (command.isEmpty()) {
             return "there is no archive_command that the agent could run";
         }
         CommandResult result =
                 runner.runInSession(
                         ServerShell.command(
-                                data, command, String.valueOf(file.getFileName()), file, log()),
+                                data, command, String.valueOf(file.getFileName()), file, log())
+                                .with(variables),
                         archiveTimeout != null ? archiveTimeout : settings.get().startTimeout);
         if (result.exitCode() == CommandResult.TIMED_OUT || result.exitCode() > 128) {
             LOG.log(

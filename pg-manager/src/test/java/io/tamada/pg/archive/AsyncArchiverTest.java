@@ -164,7 +164,13 @@ class AsyncArchiverTest extends ServerFixture {
         TestServer.awaitTrue("the end of the server's worker", () -> !hasWorker());
         var site = one.site();
         Spool.of(site.data, site.control).add(List.of(site.data.walDirectory().resolve(segment)));
+        Files.delete(site.data.walDirectory().resolve("archive_status/" + segment + ".ready"));
         createStanza();
+        // The server's own archive-push would wait for this result of its worker.
+        Path result =
+                Files.createFile(
+                        Files.createDirectories(folder.resolve("one.spool/archive/test/out"))
+                                .resolve("0000000200000000000000FF.ok"));
 
         try (Archive archive = TestArchive.of(one, new ManualTime())) {
             archive.handedOver();
@@ -172,6 +178,7 @@ class AsyncArchiverTest extends ServerFixture {
         }
 
         assertThat(isArchived(segment)).isTrue();
+        assertThat(result).exists();
     }
 
     @ParameterizedTest
