@@ -3,6 +3,7 @@ package io.tamada.dist.cluster.patroni;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.Programs;
+import io.tamada.dist.cluster.fixture.BusyReplacement;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
@@ -119,6 +120,16 @@ class MigrationTest {
                         .build();
 
         migrateAndReturn(cluster);
+    }
+
+    @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void aBusyClusterLosesALeaderOfEachSoftwareWhileItIsMixed() throws Exception {
+        BusyReplacement.play(
+                clusters.in(folder, Programs.patroni())
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        .timings(new Timings(30, 1, 10)),
+                folder);
     }
 
     private static String login(Certificates authority, Path certificate, Path key)

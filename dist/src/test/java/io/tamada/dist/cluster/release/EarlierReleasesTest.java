@@ -3,6 +3,7 @@ package io.tamada.dist.cluster.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.Programs;
+import io.tamada.dist.cluster.fixture.BusyReplacement;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Verdicts;
 import io.tamada.harness.AcknowledgedWrites;
@@ -11,11 +12,8 @@ import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Software;
-import io.tamada.harness.Sql;
-import io.tamada.harness.Workload;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -183,66 +181,7 @@ class EarlierReleasesTest {
     @Tag("full")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void aBusyClusterLosesALeaderOfEachReleaseWhileItIsMixed() throws Exception {
-        Software today = Programs.tamada();
-        Path archive = Files.createDirectory(folder.resolve("archive"));
-        Workload workload = new Workload(600);
-        Cluster cluster =
-                clusters.in(folder, Programs.release(LATEST))
-                        .dynamic("{synchronous_mode: quorum, synchronous_mode_strict: true}")
-                        .dynamic(
-                                "postgresql: {recovery_conf: {restore_command: 'sleep 0.1 && cp %s/%%f %%p'}}"
-                                        .formatted(archive))
-                        .parameters(workload.parameters())
-                        .parameters(
-                                "archive_mode: 'on'",
-                                "archive_command: 'sleep 0.1 && cp %%p %1$s/.%%f && mv %1$s/.%%f %1$s/%%f'"
-                                        .formatted(archive))
-                        .start();
-        Member first = cluster.awaitPrimary();
-        Member upgraded = cluster.standbys().getFirst();
-        Member last = cluster.standbys().getLast();
-        workload.fill(first);
-        AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
-        try (workload;
-                writes) {
-            workload.start(() -> Sql.connectToPrimary(cluster.members()));
-            writes.awaitMore(100);
-            replace(cluster, upgraded, today);
-            loseLeader(cluster, first, writes);
-
-            if (cluster.awaitPrimary().equals(last)) {
-                switchOver(cluster, today, upgraded);
-            }
-            loseLeader(cluster, upgraded, writes);
-            replace(cluster, last, today);
-            writes.awaitMore(100);
-        }
-        Verdicts.awaitRecovery(cluster);
-        assertThat(writes.lost()).isEmpty();
-        String balances = "SELECT sum(id::bigint * balance) FROM account";
-        for (Member member : cluster.members()) {
-            Eventually.await(
-                    member + " has the primary's rows",
-                    Cluster.TIMEOUT,
-                    () -> member.query(balances).equals(cluster.awaitPrimary().query(balances)));
-        }
-        assertThat(Long.parseLong(first.query(balances))).isPositive();
-    }
-
-    /// The host returns with today's agent.
-    private static void loseLeader(Cluster cluster, Member leader, AcknowledgedWrites writes)
-            throws IOException {
-        Eventually.await(
-                "both standbys are in the quorum",
-                Cluster.TIMEOUT,
-                () -> cluster.synchronousStandbys().size() == 2);
-        writes.awaitMore(100);
-        assertThat(cluster.awaitPrimary()).isEqualTo(leader);
-        leader.killHost();
-        cluster.awaitPrimaryAmong(cluster.membersExcept(leader));
-        writes.awaitMore(100);
-        leader.start(Programs.tamada());
-        cluster.awaitHealthy();
+        BusyReplacement.play(clusters.in(folder, Programs.release(LATEST)), folder);
     }
 
     private static void replace(Cluster cluster, Member member, Software with) throws IOException {
