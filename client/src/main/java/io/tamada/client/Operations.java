@@ -138,10 +138,21 @@ public final class Operations {
 
     /// Prepares a reload of a member's configuration file.
     public Operation<MemberStatus> reload(MemberStatus member) {
+        return reload(member, true);
+    }
+
+    /// Prepares a reload whose result is not awaited, as with `patronictl`.
+    public Operation<MemberStatus> requestReload(MemberStatus member) {
+        return reload(member, false);
+    }
+
+    private Operation<MemberStatus> reload(MemberStatus member, boolean wait) {
         ClusterAccess access = calls.get();
         Duration loopWait = access.dcs().read().settings().timings().loopWait();
         return new Operation<>(
-                        access, member, () -> new MemberOperations(access).reload(member, loopWait))
+                        access,
+                        member,
+                        () -> new MemberOperations(access).reload(member, loopWait, wait))
                 .repeatable(true);
     }
 

@@ -463,4 +463,18 @@ class MemberCommandsTest {
         bench.members.answer(request, 202, "reload scheduled");
         assertThat(bench.run("reload batman pg1 --force").code()).as("release 0.6.0").isZero();
     }
+
+    @Test
+    void patronictlOnlyRequestsAReload() {
+        bench.key(
+                "members/pg1",
+                "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"software\":\"tamada\"}");
+        bench.members.answer("POST /reload", 202, "reload scheduled");
+        bench.members.answer("POST /reload?wait=true", 503, "a setting is rejected");
+
+        assertThat(bench.asPatronictl().run("reload batman pg1 --force").out())
+                .endsWith(
+                        "Reload request received for member pg1 and will be processed within 10 seconds\n");
+        assertThat(bench.run("--strict-exit reload batman pg1 --force").code()).isNotZero();
+    }
 }

@@ -65,6 +65,7 @@ class ReferenceTest {
 
             Started as `patronictl`, it exits with 0 in most cases of codes 3 and 4, unless you give `--strict-exit`. Like Patroni, it then exits with 1 if the
             cluster is already paused or resumed, if the candidate already leads, and after any concurrent change of the configuration.
+            Its `reload` waits for the results and prints them only with `--strict-exit`.
 
             ## Output
 

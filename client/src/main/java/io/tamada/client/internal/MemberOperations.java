@@ -219,23 +219,23 @@ public record MemberOperations(ClusterAccess access) {
     }
 
     /// Patroni and release 0.6.0 only accept the request.
-    public OperationResult reload(MemberStatus member, Duration loopWait) {
-        boolean patroni = member.software() == null;
+    public OperationResult reload(MemberStatus member, Duration loopWait, boolean wait) {
+        boolean awaited = wait && member.software() != null;
         RestReply reply =
                 access.api()
                         .call(
                                 member,
                                 "POST",
-                                patroni ? "reload" : "reload?wait=true",
+                                awaited ? "reload?wait=true" : "reload",
                                 null,
                                 RELOAD_TIMEOUT);
         String received =
                 "Reload request received for member %s and will be processed within %d seconds"
                         .formatted(member.name(), loopWait.toSeconds());
         if (reply instanceof RestReply.Answered(int status, String body, _) && status == 200) {
-            return patroni
-                    ? Results.already("No changes to apply on member " + member.name())
-                    : Results.done(received + "\n" + member.name() + ": " + body);
+            return awaited
+                    ? Results.done(received + "\n" + member.name() + ": " + body)
+                    : Results.already("No changes to apply on member " + member.name());
         }
         return reply.statusOrZero() == 202
                 ? Results.accepted(received)

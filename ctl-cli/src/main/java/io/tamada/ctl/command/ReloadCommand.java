@@ -1,6 +1,7 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.ClusterClient;
+import io.tamada.client.Operation;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ha.model.MemberStatus;
@@ -69,7 +70,11 @@ final class ReloadCommand extends CtlCommand {
 
         Outcome outcome = Outcome.DONE;
         for (MemberStatus member : chosen) {
-            outcome = outcome.worse(report(target.prepare().reload(member).run()));
+            Operation<MemberStatus> reload =
+                    ctl.exitsStrictly()
+                            ? target.prepare().reload(member)
+                            : target.prepare().requestReload(member);
+            outcome = outcome.worse(report(reload.run()));
         }
         return outcome;
     }
