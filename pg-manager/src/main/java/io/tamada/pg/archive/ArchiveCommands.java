@@ -185,7 +185,11 @@ final class ArchiveCommands {
         CommandResult result =
                 runner.runInSession(
                         ServerShell.command(
-                                data, command, String.valueOf(file.getFileName()), file, log())
+                                        data,
+                                        command,
+                                        String.valueOf(file.getFileName()),
+                                        file,
+                                        log())
                                 .with(variables),
                         archiveTimeout != null ? archiveTimeout : settings.get().startTimeout);
         if (result.exitCode() == CommandResult.TIMED_OUT || result.exitCode() > 128) {
