@@ -93,6 +93,13 @@ public final class Cluster implements AutoCloseable {
         Eventually.await("one member leads and all others stream", TIMEOUT, this::isHealthy);
     }
 
+    /// Restarts a member with other software, and waits until the cluster is healthy.
+    public void replace(Member member, Software with) throws IOException {
+        member.stop();
+        member.start(with);
+        awaitHealthy();
+    }
+
     /// Whether the primary's `GET /cluster` shows all other members streaming its timeline.
     public boolean isHealthy() {
         try {

@@ -13,7 +13,6 @@ import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Software;
 import io.tamada.testkit.internal.Eventually;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +108,7 @@ class EarlierReleasesTest {
         String started = primary.startTime();
         List<Member> upgraded = cluster.membersExcept(primary);
         for (Member member : upgraded) {
-            replace(cluster, member, today);
+            cluster.replace(member, today);
         }
         Member asked = upgraded.getFirst();
         Eventually.await(
@@ -122,7 +121,7 @@ class EarlierReleasesTest {
         assertThat(primary.startTime()).isEqualTo(started);
 
         switchOver(cluster, today, asked);
-        replace(cluster, primary, today);
+        cluster.replace(primary, today);
         Eventually.await(
                 "the alarm ends",
                 Cluster.TIMEOUT,
@@ -150,7 +149,7 @@ class EarlierReleasesTest {
         AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
         try (writes) {
             writes.awaitMore(5);
-            replace(cluster, upgraded, today);
+            cluster.replace(upgraded, today);
             assertThat(upgraded.log()).doesNotContain("supports only members");
 
             // Each release takes over from the other, on the other's command.
@@ -162,7 +161,7 @@ class EarlierReleasesTest {
             // The last member of the earlier release leads when it is lost.
             for (Member member : cluster.membersExcept(first)) {
                 if (!member.equals(upgraded)) {
-                    replace(cluster, member, today);
+                    cluster.replace(member, today);
                 }
             }
             cluster.awaitSynchronousStandby();
@@ -182,12 +181,6 @@ class EarlierReleasesTest {
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void aBusyClusterLosesALeaderOfEachReleaseWhileItIsMixed() throws Exception {
         BusyReplacement.play(clusters.in(folder, Programs.release(LATEST)), folder);
-    }
-
-    private static void replace(Cluster cluster, Member member, Software with) throws IOException {
-        member.stop();
-        member.start(with);
-        cluster.awaitHealthy();
     }
 
     private static void switchOver(Cluster cluster, Software tool, Member to) throws Exception {
