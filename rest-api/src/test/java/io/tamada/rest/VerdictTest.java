@@ -138,6 +138,9 @@ class VerdictTest {
     void aMemberThatHasNeverReadTheDcsStillAnswers() throws IOException {
         node.status = Statuses.replica().at(node.time).view(null).build();
         assertThat(get("/verdict")).contains("\"state\": \"unavailable\"", "dcs_unreachable");
+
+        node.status = Statuses.primary().at(node.time).view(view.build()).build();
+        assertThat(get("/verdict")).as("after the first read").contains("\"state\": \"healthy\"");
     }
 
     @Test

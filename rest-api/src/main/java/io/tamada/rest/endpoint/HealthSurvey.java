@@ -50,6 +50,7 @@ final class HealthSurvey {
     private final Executor threads = PlatformThreads.pool("rest-survey");
     private final Function<HaStatus, MemberReport> own;
     private @Nullable CompletableFuture<Result> newest;
+    private boolean newestHasView;
     private volatile @Nullable Result last;
 
     /// @param own gives the report of this member
@@ -87,10 +88,14 @@ final class HealthSurvey {
         }
     }
 
+    /// A verdict from before the first read of the DCS says nothing about the cluster after it.
     private synchronized CompletableFuture<Result> survey() {
+        boolean hasView = node.status().view() != null;
         if (newest == null
+                || hasView != newestHasView
                 || newest.isCompletedExceptionally()
                 || (newest.isDone() && age(newest.resultNow()) >= VALID_NANOS)) {
+            newestHasView = hasView;
             newest = CompletableFuture.supplyAsync(this::judge, threads);
         }
         return newest;

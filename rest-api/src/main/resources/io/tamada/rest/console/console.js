@@ -29,7 +29,9 @@ const actions = commands(state, soon);
 
 async function refresh() {
   const askedAt = Date.now();
-  const answers = await Promise.allSettled(["/live", "/verdict", "/cluster"].map(path => ask(path)));
+  // A member that has not read the DCS yet judges only itself, so the verdict must not be older than the list.
+  const members = ask("/cluster");
+  const answers = await Promise.allSettled([ask("/live"), members.then(() => ask("/verdict")), members]);
   const [live, verdict, cluster] = answers.map(answer => answer.value);
   showReader();
   const failed = answers.find(answer => answer.status === "rejected");
