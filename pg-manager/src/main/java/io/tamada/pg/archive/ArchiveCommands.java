@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -144,14 +143,14 @@ final class ArchiveCommands {
 
     /// Like [#archive], and the command sees no other file that waits.
     ///
-    /// pgBackRest is told to start no worker. It would share its results with that of the server's
-    /// archiver, and each deletes those for files that it does not see.
+    /// pgBackRest's `archive-async` stays on. A synchronous push takes no lock, and would write the
+    /// same temporary file as a worker that the server has left.
     @Nullable String archiveAlone(String command, Path file) throws InterruptedException {
         try (Outbox outbox = new Outbox(data, file)) {
             return wouldTakeAnother(command, file)
                     ? "archive_command has no %%p, and would archive another %s than the one that was kept for it"
                             .formatted(file.getFileName())
-                    : archive(command, outbox.fill(), Map.of("PGBACKREST_ARCHIVE_ASYNC", "n"));
+                    : archive(command, outbox.fill());
         } catch (IOException e) {
             return "could not prepare %s for archive_command: %s"
                     .formatted(file.getFileName(), Errors.text(e));
@@ -174,23 +173,13 @@ final class ArchiveCommands {
     ///
     /// @return null on success
     @Nullable String archive(String command, Path file) throws InterruptedException {
-        return archive(command, file, Map.of());
-    }
-
-    private @Nullable String archive(String command, Path file, Map<String, String> variables)
-            throws InterruptedException {
         if (command.isEmpty()) {
             return "there is no archive_command that the agent could run";
         }
         CommandResult result =
                 runner.runInSession(
                         ServerShell.command(
-                                        data,
-                                        command,
-                                        String.valueOf(file.getFileName()),
-                                        file,
-                                        log())
-                                .with(variables),
+                                data, command, String.valueOf(file.getFileName()), file, log()),
                         archiveTimeout != null ? archiveTimeout : settings.get().startTimeout);
         if (result.exitCode() == CommandResult.TIMED_OUT || result.exitCode() > 128) {
             LOG.log(

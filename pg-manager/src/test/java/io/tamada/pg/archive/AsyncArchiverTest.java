@@ -166,11 +166,6 @@ class AsyncArchiverTest extends ServerFixture {
         Spool.of(site.data, site.control).add(List.of(site.data.walDirectory().resolve(segment)));
         Files.delete(site.data.walDirectory().resolve("archive_status/" + segment + ".ready"));
         createStanza();
-        // The server's own archive-push would wait for this result of its worker.
-        Path result =
-                Files.createFile(
-                        Files.createDirectories(folder.resolve("one.spool/archive/test/out"))
-                                .resolve("0000000200000000000000FF.ok"));
 
         try (Archive archive = TestArchive.of(one, new ManualTime())) {
             archive.handedOver();
@@ -178,7 +173,6 @@ class AsyncArchiverTest extends ServerFixture {
         }
 
         assertThat(isArchived(segment)).isTrue();
-        assertThat(result).exists();
     }
 
     @ParameterizedTest
