@@ -11,9 +11,11 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.guard.Leases;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +54,29 @@ class OldVersionsTest extends ServerFixture {
         one.awaitStreaming(Timeline.of(2));
         assertThat(one.manager.divergenceFrom(two.upstream(), one.soon()))
                 .isEqualTo(new Divergence.None());
+    }
+
+    /// The agent of a clone starts before the name of the WAL directory is known.
+    @ParameterizedTest
+    @ValueSource(strings = {"9.6", "10"})
+    void aPromotedCloneDoesNotArchiveTheLastSegmentOfItsBackup(String version) throws Exception {
+        TestServer one = server("one", version);
+        TestServer two = server("two", version);
+        one.bootstrap(two);
+        for (int i = 0; i < 2; i++) {
+            one.sql("SELECT txid_current()");
+            one.sql("SELECT pg_switch_wal()");
+        }
+        one.succeed(FAST);
+        DataDirectory data = new DataDirectory(two.data());
+        Path first = data.segments().sorted().findFirst().orElseThrow();
+        Path done = first.resolveSibling("archive_status/" + first.getFileName() + ".done");
+        // pg_basebackup writes it only if it happens to receive all the padding.
+        Files.deleteIfExists(done);
+
+        two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+
+        assertThat(done).exists();
     }
 
     @ParameterizedTest

@@ -21,11 +21,11 @@ final class IncompleteSegments {
 
     private static final System.Logger LOG = System.getLogger(IncompleteSegments.class.getName());
 
-    private final WalQueue wal;
+    private final DataDirectory data;
     private final HistoryFiles timelines;
 
     IncompleteSegments(DataDirectory data) {
-        wal = new WalQueue(data.walDirectory());
+        this.data = data;
         timelines = new HistoryFiles(data);
     }
 
@@ -33,6 +33,7 @@ final class IncompleteSegments {
     /// archives such a segment before it removes it. This marks those that a later timeline
     /// continues, or that precede an archived one.
     void beforePromotion() {
+        WalQueue wal = new WalQueue(data.walDirectory());
         try {
             Set<String> numbers = new HashSet<>();
             boolean passed = false;
@@ -55,6 +56,7 @@ final class IncompleteSegments {
     void afterPromotion() {
         // The promotion may have restored further segments.
         beforePromotion();
+        WalQueue wal = new WalQueue(data.walDirectory());
         try {
             int current = timelines.newestWithWal();
             for (String name : wal.waiting()) {

@@ -232,6 +232,7 @@ public final class DataDirectory {
         }
     }
 
+    /// The name depends on the version, so the result must not be kept from before there is data.
     public Path walDirectory() {
         Path old = file("pg_xlog");
         return Files.isDirectory(old) ? old : file("pg_wal");

@@ -151,7 +151,6 @@ class SameAsBareCommandTest extends ServerFixture {
             first.bootstrap(leader);
             first.sql("CREATE TABLE public.t (i int)");
             createStandby();
-            markLeadersCopiesArchived();
             failOver();
             if (state == State.REWOUND) {
                 rewind();
@@ -195,21 +194,6 @@ class SameAsBareCommandTest extends ServerFixture {
                 awaitRows(standby, first);
                 if (state != State.REWOUND) {
                     stop();
-                }
-            }
-        }
-
-        /// `pg_basebackup` may stop within the padding of its last segment, and then sets no
-        /// status. Before PostgreSQL 11 that copy differs from the archived file, which would stop
-        /// the archiver after the promotion.
-        private void markLeadersCopiesArchived() throws IOException {
-            DataDirectory data = new DataDirectory(leader.data());
-            if (!data.version().atLeast(110_000)) {
-                Path wal = data.walDirectory();
-                for (String name : DataDirectory.names(wal, file -> file.length() == 24)) {
-                    if (Files.exists(archive.resolve(name))) {
-                        Files.write(wal.resolve("archive_status/" + name + ".done"), new byte[0]);
-                    }
                 }
             }
         }
