@@ -45,6 +45,9 @@ final class CopyCheck {
     private static final String RETAINED =
             "SELECT slot_name::text, slot_type = 'logical', catalog_xmin::text FROM pg_replication_slots WHERE catalog_xmin IS NOT NULL";
 
+    /// An invalidated slot still shows its `catalog_xmin`, but retains nothing.
+    private static final String VALID = " AND wal_status IS DISTINCT FROM 'lost'";
+
     private static final String OF_LOGICAL_SLOTS =
             "SELECT slot_name::text, (%s)::text FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary";
 
@@ -172,7 +175,7 @@ final class CopyCheck {
             throws SQLException {
         Integer kept = null;
         List<Integer> logical = new ArrayList<>();
-        for (RemoteSession.Row row : primary.rows(RETAINED)) {
+        for (RemoteSession.Row row : primary.rows(retained())) {
             int xmin = Integer.parseUnsignedInt(row.text(2));
             if (row.text(0).equals(order.feedbackSlot())) {
                 kept = xmin;
@@ -183,6 +186,10 @@ final class CopyCheck {
         proof = proof.answered(order.leader(), kept, logical);
         feedbackSlot = order.feedbackSlot();
         return kept;
+    }
+
+    private String retained() {
+        return data.version().atLeast(130_000) ? RETAINED + VALID : RETAINED;
     }
 
     /// Fetches the snapshot of a copy that lacks it.

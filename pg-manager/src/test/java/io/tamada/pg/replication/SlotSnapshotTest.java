@@ -3,6 +3,7 @@ package io.tamada.pg.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.ServerFixture;
@@ -29,6 +30,9 @@ import org.junit.jupiter.api.Test;
 class SlotSnapshotTest extends ServerFixture {
 
     private static final String SLOT = " FROM pg_replication_slots WHERE slot_name = 'feed'";
+    private static final String REPLAYED = "SELECT pg_last_wal_replay_lsn() >= '%s'";
+    private static final String HAS_FEEDBACK =
+            "SELECT catalog_xmin IS NOT NULL FROM pg_replication_slots WHERE slot_name = 'two'";
 
     private TestServer leader;
     private TestServer standby;
@@ -120,6 +124,39 @@ class SlotSnapshotTest extends ServerFixture {
                 });
 
         assertThatTheConsumerMissesNothing();
+    }
+
+    /// An invalidated slot still shows its `catalog_xmin`, but no longer retains those rows.
+    @Test
+    void aSlotThatTheLeaderHasLostVerifiesNoCopy() {
+        standby.succeed(copy());
+        leader.sql("ALTER SYSTEM SET wal_keep_size = 0");
+        leader.sql("ALTER SYSTEM SET max_slot_wal_keep_size = '32MB'");
+        leader.sql("SELECT pg_reload_conf()");
+        TestServer.awaitTrue(
+                "the loss of the slot",
+                () -> {
+                    leader.sql("INSERT INTO public.t VALUES (0)");
+                    String end = leader.sql("SELECT pg_switch_wal()");
+                    standby.await(
+                            "the segment", _ -> "t".equals(standby.sql(REPLAYED.formatted(end))));
+                    leader.sql("CHECKPOINT");
+                    return "lost".equals(leader.sql("SELECT wal_status" + SLOT));
+                });
+        PostgresOrder prove = new PostgresOrder.ProveSlots(leader.upstream(), "two");
+        standby.await(
+                "the feedback",
+                _ -> {
+                    standby.apply(prove);
+                    return "t".equals(leader.sql(HAS_FEEDBACK));
+                });
+
+        assertThat(standby.apply(prove)).isEqualTo(OrderResult.DONE);
+
+        assertThat(
+                        Objects.requireNonNull(standby.standby().server().slots().get("feed"))
+                                .unproven())
+                .isTrue();
     }
 
     @Test

@@ -154,6 +154,7 @@ final class SlotPort {
                         order.leader(),
                         kept,
                         logical(leader).values().stream()
+                                .filter(slot -> !leader.slots().isInvalidated(slot))
                                 .map(SlotPort::catalogXmin)
                                 .filter(Objects::nonNull)
                                 .toList());
