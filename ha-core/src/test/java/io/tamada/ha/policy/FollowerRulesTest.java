@@ -74,6 +74,13 @@ class FollowerRulesTest {
         turn.after().later(Duration.ofSeconds(10)).turn().ends(Rule.COPY_LOGICAL_SLOTS);
     }
 
+    @Test
+    void a_standby_that_gets_no_wal_copies_no_slot() {
+        Turn turn =
+                logicalSlot().without("c").postgres(standby(1, 1000, upstreamOf("b"), null)).turn();
+        turn.goes(Rule.SYNC_SLOTS, Rule.FOLLOWS).because("when this standby streams");
+    }
+
     private static Given copied(boolean unproven) {
         SlotFacts slot =
                 new SlotFacts(

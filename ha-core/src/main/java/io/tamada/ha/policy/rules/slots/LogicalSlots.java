@@ -51,6 +51,12 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         SlotCopy attempt = attempt(missing, standby.server().postmasterStart());
         SlotCopy last = d.memory.standby.slotCopy();
         boolean claimed = d.memory.requests.awaitsRestartTurn();
+        // A copy waits for the consumer's WAL, and meanwhile the member refuses a reinitialization.
+        if (!claimed && !standby.isStreaming() && !d.seen.me().tags().noStream()) {
+            return d.pass(
+                    "logical slots %s are missing; they are copied when this standby streams"
+                            .formatted(missing));
+        }
         if (!claimed && last != null && !d.hasElapsed(last.atNanos(), pause(attempt))) {
             return d.pass(
                     "logical slots %s are missing; the next attempt to copy them is not due yet"
