@@ -109,6 +109,30 @@ class AcknowledgedWalRulesTest {
         acknowledged(race(9000), 8192).turn().passes(Rule.WIN_RACE);
     }
 
+    /// The former leader is back, and its standby has not shown all its WAL yet.
+    private static Given besideAStandbyThatReplays(long acknowledged) {
+        return acknowledged(race(9000), acknowledged)
+                .config("synchronous_mode", true)
+                .sync("a", "c", 0)
+                .peer("c", standbyAt(900).replaying());
+    }
+
+    @Test
+    void a_member_behind_such_a_position_waits_for_a_standby_that_replays() {
+        Given a = besideAStandbyThatReplays(8192);
+        a.turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
+        a.peer("c", standbyAt(8192)).turn().holds(Rule.NOT_THE_HEALTHIEST);
+
+        Given level = besideAStandbyThatReplays(8192);
+        level.turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
+        level.peer("c", standbyAt(1000)).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_member_with_all_confirmed_wal_waits_for_no_replay() {
+        besideAStandbyThatReplays(1000).turn().passes(Rule.WIN_RACE);
+    }
+
     @Test
     void a_loss_that_an_operator_has_accepted_does_not_count_again() {
         Given a = acknowledged(race(1200), 1100).failoverTo("a");

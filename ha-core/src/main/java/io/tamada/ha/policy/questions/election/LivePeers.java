@@ -1,6 +1,8 @@
 package io.tamada.ha.policy.questions.election;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
@@ -11,6 +13,7 @@ import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.questions.Knowledge;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -34,7 +37,8 @@ public final class LivePeers {
     }
 
     /// Returns the members that the best responding candidate still waits for. In synchronous mode
-    /// it already has every acknowledged commit, unless the keys are in doubt.
+    /// it already has every acknowledged commit, unless the keys are in doubt or it is behind the
+    /// acknowledged position.
     ///
     /// @param rivals members on a timeline that the DCS does not know; they are given time to start
     public static Set<MemberName> awaitedInRace(
@@ -43,22 +47,40 @@ public final class LivePeers {
             Collection<Peer> peers,
             @Nullable MemberName formerLeader,
             Set<MemberName> rivals) {
+        List<MemberName> aboutToAnswer =
+                unanswered(k, view, peers)
+                        .filter(m -> m.knownState().filter(ABOUT_TO_ANSWER::contains).isPresent())
+                        .map(MemberStatus::name)
+                        .filter(name -> !name.equals(formerLeader))
+                        .toList();
         Set<MemberName> awaited = new TreeSet<>();
         if (!k.raceLasts(k.startTimeout())) {
-            peers.stream()
-                    .map(Peer::name)
-                    .filter(name -> rivals.contains(name) && !hasShownAllWal(k, name))
-                    .forEach(awaited::add);
+            boolean behind = isBehindAcknowledged(k, view);
+            for (Peer peer : peers) {
+                MemberName name = peer.name();
+                boolean isUp =
+                        k.answerOf(name) instanceof PeerAnswer.Answered
+                                || aboutToAnswer.contains(name);
+                if ((rivals.contains(name) || (behind && isUp)) && !hasShownAllWal(k, name)) {
+                    awaited.add(name);
+                }
+            }
         }
         boolean safe = Candidates.syncActive(k, view) && !k.memory().lease().isDoubted();
         if (!safe && !k.raceLasts(limit(k))) {
-            unanswered(k, view, peers)
-                    .filter(m -> m.knownState().filter(ABOUT_TO_ANSWER::contains).isPresent())
-                    .map(MemberStatus::name)
-                    .filter(name -> !name.equals(formerLeader))
-                    .forEach(awaited::add);
+            awaited.addAll(aboutToAnswer);
         }
         return awaited;
+    }
+
+    /// An election allows that if the position may be inside a record. Only another member's WAL
+    /// shows whether it is, or whether this disk has gone back in time.
+    private static boolean isBehindAcknowledged(Knowledge k, ClusterView view) {
+        Lsn acknowledged = view.status().acknowledged();
+        return Candidates.syncActive(k, view)
+                && acknowledged != null
+                && k.seen().postgres() instanceof LocalPostgres.Standby own
+                && own.position().isBefore(acknowledged);
     }
 
     /// Returns the members whose keys show a timeline that this standby or the DCS does not know.
