@@ -144,6 +144,20 @@ class VerdictTest {
     }
 
     @Test
+    void aScrapeRepeatsNoVerdictFromBeforeTheFirstRead() throws IOException {
+        node.status = Statuses.replica().at(node.time).view(null).build();
+        assertThat(get("/verdict")).contains("\"state\": \"unavailable\"");
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        node.onForward = answered::join;
+        node.status = Statuses.primary().at(node.time).view(view.build()).build();
+
+        String metrics = get("/metrics");
+        answered.complete(true);
+
+        assertThat(metrics).contains("patroni_primary").doesNotContain("tamada_cluster_health");
+    }
+
+    @Test
     void onlyAMissingMemberIsRemoved() throws IOException {
         node.status =
                 Statuses.primary()

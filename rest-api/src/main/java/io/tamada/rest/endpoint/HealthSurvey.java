@@ -95,6 +95,7 @@ final class HealthSurvey {
                 || hasView != newestHasView
                 || newest.isCompletedExceptionally()
                 || (newest.isDone() && age(newest.resultNow()) >= VALID_NANOS)) {
+            last = hasView == newestHasView ? last : null;
             newestHasView = hasView;
             newest = CompletableFuture.supplyAsync(this::judge, threads);
         }
