@@ -3,6 +3,8 @@ package io.tamada.simulator;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.FailsafeMode;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.simulator.fault.Operators;
 import io.tamada.simulator.invariant.Judgement;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Invariant 5: checks that the cluster has recovered. A leader accepts writes, all other members
@@ -102,6 +105,7 @@ final class Liveness {
         if (leaseHolder() == null && judgement.view().failover() == null) {
             chooseBranch();
             admitUnlistedMembers();
+            passOverNofailoverStandbys();
         }
         Machine leader = leader();
         PostgresServer source = world.source().server();
@@ -128,13 +132,7 @@ final class Liveness {
     /// A standby that has followed a manual promotion cannot tell it from a restored DCS. The
     /// operator then chooses the most advanced member of the cluster's branch.
     private void chooseBranch() {
-        Map<String, DataDirectory> disks = new TreeMap<>();
-        for (Machine m : world.machinesInService()) {
-            DataDirectory data = m.postgres().disk();
-            if (data != null) {
-                disks.put(m.name(), data);
-            }
-        }
+        Map<String, DataDirectory> disks = disks();
         int side =
                 disks.values().stream()
                         .filter(DataDirectory::isUnauthorized)
@@ -143,12 +141,7 @@ final class Liveness {
                         .orElse(0);
         if (disks.values().stream()
                 .anyMatch(data -> !data.isUnauthorized() && data.branch().timeline() == side)) {
-            disks.entrySet().stream()
-                    .filter(e ->
-                            e.getValue().branch().timeline() < side
-                                    && !setup.tagsOf(e.getKey()).noFailover())
-                    .max(Comparator.comparingLong(e -> e.getValue().position()))
-                    .ifPresent(best -> operators.failover(best.getKey()));
+            chooseAmong(disks, data -> data.branch().timeline() < side);
         }
     }
 
@@ -164,6 +157,42 @@ final class Liveness {
                         .allMatch(Epilogue::isHalfRepaired)) {
             operators.configure("failsafe_mode", false);
         }
+    }
+
+    /// A preferred site can leave only `nofailover` standbys in `/sync`. If the leader's disk has
+    /// gone back in time, the operator chooses the most advanced of the other members.
+    private void passOverNofailoverStandbys() {
+        SyncState sync = judgement.view().sync().value();
+        MemberName former = sync.leader();
+        if (former == null
+                || sync.standbys().isEmpty()
+                || !sync.standbys().stream().allMatch(m -> setup.tagsOf(m.value()).noFailover())) {
+            return;
+        }
+        Map<String, DataDirectory> disks = disks();
+        DataDirectory own = disks.get(former.value());
+        if (own != null && judgement.missingFrom(own.branch(), own.position()) != null) {
+            chooseAmong(disks, _ -> true);
+        }
+    }
+
+    private Map<String, DataDirectory> disks() {
+        Map<String, DataDirectory> disks = new TreeMap<>();
+        for (Machine m : world.machinesInService()) {
+            DataDirectory data = m.postgres().disk();
+            if (data != null) {
+                disks.put(m.name(), data);
+            }
+        }
+        return disks;
+    }
+
+    /// Requests a failover to the most advanced of the suitable members.
+    private void chooseAmong(Map<String, DataDirectory> disks, Predicate<DataDirectory> suits) {
+        disks.entrySet().stream()
+                .filter(e -> suits.test(e.getValue()) && !setup.tagsOf(e.getKey()).noFailover())
+                .max(Comparator.comparingLong(e -> e.getValue().position()))
+                .ifPresent(best -> operators.failover(best.getKey()));
     }
 
     private boolean needsHelp(PostgresServer server, PostgresServer leader) {

@@ -149,7 +149,7 @@ public final class Judgement {
 
     /// Describes the first acknowledged commits that the WAL up to this position lacks; null if it
     /// has all.
-    @Nullable String missingFrom(Branch branch, long position) {
+    public @Nullable String missingFrom(Branch branch, long position) {
         return missingFrom(branch, position, Map.of());
     }
 
