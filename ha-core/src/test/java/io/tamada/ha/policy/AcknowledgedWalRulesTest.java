@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
@@ -17,6 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// An election refuses a candidate only for WAL that may hold acknowledged commits.
 class AcknowledgedWalRulesTest {
@@ -126,6 +128,14 @@ class AcknowledgedWalRulesTest {
         Given level = besideAStandbyThatReplays(8192);
         level.turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
         level.peer("c", standbyAt(1000)).turn().passes(Rule.WIN_RACE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_former_leader_behind_its_own_position_waits_for_a_standby_that_replays(boolean sync) {
+        Given a = besideAStandbyThatReplays(1000).config("synchronous_mode", sync);
+        a.store(v -> v.status(a.view.status().withAuthor(MemberName.of("a"))));
+        a.turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
     }
 
     @Test

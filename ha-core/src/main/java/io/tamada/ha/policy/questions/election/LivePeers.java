@@ -1,5 +1,6 @@
 package io.tamada.ha.policy.questions.election;
 
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
@@ -37,8 +38,8 @@ public final class LivePeers {
     }
 
     /// Returns the members that the best responding candidate still waits for. In synchronous mode
-    /// it already has every acknowledged commit, unless the keys are in doubt or it is behind the
-    /// acknowledged position.
+    /// it already has every acknowledged commit, unless the keys are in doubt or it may have lost
+    /// WAL.
     ///
     /// @param rivals members on a timeline that the DCS does not know; they are given time to start
     public static Set<MemberName> awaitedInRace(
@@ -55,7 +56,7 @@ public final class LivePeers {
                         .toList();
         Set<MemberName> awaited = new TreeSet<>();
         if (!k.raceLasts(k.startTimeout())) {
-            boolean behind = isBehindAcknowledged(k, view);
+            boolean behind = mayHaveLostWal(k, view);
             for (Peer peer : peers) {
                 MemberName name = peer.name();
                 boolean isUp =
@@ -73,14 +74,18 @@ public final class LivePeers {
         return awaited;
     }
 
-    /// An election allows that if the position may be inside a record. Only another member's WAL
-    /// shows whether it is, or whether this disk has gone back in time.
-    private static boolean isBehindAcknowledged(Knowledge k, ClusterView view) {
-        Lsn acknowledged = view.status().acknowledged();
-        return Candidates.syncActive(k, view)
-                && acknowledged != null
+    /// Whether this standby ends before WAL that it has published as the leader, or that was
+    /// acknowledged. An election allows that if the position may be inside a record. Only another
+    /// member's WAL shows whether it is, or whether this disk has gone back in time.
+    private static boolean mayHaveLostWal(Knowledge k, ClusterView view) {
+        ClusterStatus status = view.status();
+        Lsn known =
+                k.me().equals(status.author())
+                        ? status.optime()
+                        : Candidates.syncActive(k, view) ? status.acknowledged() : null;
+        return known != null
                 && k.seen().postgres() instanceof LocalPostgres.Standby own
-                && own.position().isBefore(acknowledged);
+                && own.position().isBefore(known);
     }
 
     /// Returns the members whose keys show a timeline that this standby or the DCS does not know.
