@@ -76,9 +76,21 @@ class FollowerRulesTest {
 
     @Test
     void a_standby_that_gets_no_wal_copies_no_slot() {
-        Turn turn =
-                logicalSlot().without("c").postgres(standby(1, 1000, upstreamOf("b"), null)).turn();
-        turn.goes(Rule.SYNC_SLOTS, Rule.FOLLOWS).because("when this standby streams");
+        logicalSlot()
+                .without("c")
+                .postgres(standby(1, 800, upstreamOf("b"), null))
+                .turn()
+                .ends(Rule.FOLLOWS)
+                .because("lacks the WAL of their consumers");
+    }
+
+    @Test
+    void a_standby_that_has_the_wal_from_the_archive_copies_the_slot() {
+        logicalSlot()
+                .without("c")
+                .postgres(standby(1, 1000, upstreamOf("b"), null))
+                .turn()
+                .ends(Rule.COPY_LOGICAL_SLOTS);
     }
 
     private static Given copied(boolean unproven) {

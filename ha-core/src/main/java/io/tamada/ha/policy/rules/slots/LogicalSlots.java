@@ -52,9 +52,9 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         SlotCopy last = d.memory.standby.slotCopy();
         boolean claimed = d.memory.requests.awaitsRestartTurn();
         // A copy waits for the consumer's WAL, and meanwhile the member refuses a reinitialization.
-        if (!claimed && !standby.isStreaming() && !d.seen.me().tags().noStream()) {
+        if (!claimed && !standby.isStreaming() && !hasWalOf(missing)) {
             return d.pass(
-                    "logical slots %s are missing; they are copied when this standby streams"
+                    "logical slots %s are missing; this standby lacks the WAL of their consumers"
                             .formatted(missing));
         }
         if (!claimed && last != null && !d.hasElapsed(last.atNanos(), pause(attempt))) {
@@ -88,6 +88,12 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
                             missing,
                             leader.name());
                 });
+    }
+
+    private boolean hasWalOf(Set<String> slots) {
+        return slots.stream()
+                .map(name -> view.status().slots().getOrDefault(name, Lsn.ZERO))
+                .noneMatch(position -> position.isAfter(standby.position()));
     }
 
     private SlotCopy attempt(Set<String> missing, Instant postmasterStart) {
