@@ -139,6 +139,25 @@ class AcknowledgedWalRulesTest {
     }
 
     @Test
+    void a_former_leader_behind_its_own_position_also_waits_during_a_switchover() {
+        Given a = besideAStandbyThatReplays(8192);
+        a.switchover("a", null).turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
+    }
+
+    private static Given besideTheFormerLeader(long acknowledged) {
+        return acknowledged(race(9000), acknowledged)
+                .config("synchronous_mode", true)
+                .sync("b", "a", 0)
+                .peer("b", standbyAt(9000));
+    }
+
+    @Test
+    void only_a_standby_behind_the_acknowledged_position_leaves_it_to_the_former_leader() {
+        besideTheFormerLeader(8192).turn().holds(Rule.NOT_THE_HEALTHIEST);
+        besideTheFormerLeader(1000).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
     void a_member_with_all_confirmed_wal_waits_for_no_replay() {
         besideAStandbyThatReplays(1000).turn().passes(Rule.WIN_RACE);
     }

@@ -4,6 +4,7 @@ import io.tamada.ha.health.Objection;
 import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
@@ -188,14 +189,16 @@ public final class Ballot {
 
     /// Nobody waits for the former leader, which may have failed for a reason, unless its further
     /// WAL may hold commits. With synchronous standbys those are commits that did not wait, and the
-    /// lag limit applies to them.
+    /// lag limit applies to them. It does not apply to WAL that they are known to have confirmed.
     private boolean yieldsTo(Contender ahead, Contender other) {
         boolean sync = rules.isSynchronous();
         boolean former =
                 sync
                         ? rules.view().sync().value().isLeader(ahead.name())
                         : ahead.name().equals(race.lastLeader());
+        Lsn acknowledged = sync ? rules.view().status().acknowledged() : null;
         return former
+                && (acknowledged == null || !other.position().isBefore(acknowledged))
                 && !ahead.wal().isLaterThan(other.wal())
                 && !ahead.wal().relationTo(other.wal()).isDiverged()
                 && ahead.position().minus(other.position())

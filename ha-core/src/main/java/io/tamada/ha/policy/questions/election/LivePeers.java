@@ -77,7 +77,7 @@ public final class LivePeers {
     /// Whether this standby ends before WAL that it has published as the leader, or that was
     /// acknowledged. An election allows that if the position may be inside a record. Only another
     /// member's WAL shows whether it is, or whether this disk has gone back in time.
-    private static boolean mayHaveLostWal(Knowledge k, ClusterView view) {
+    public static boolean mayHaveLostWal(Knowledge k, ClusterView view) {
         ClusterStatus status = view.status();
         Lsn known =
                 k.me().equals(status.author())

@@ -156,7 +156,7 @@ record LeaderRace(
             if (others != null) {
                 return others;
             }
-            if (!quorum) {
+            if (!quorum && !LivePeers.mayHaveLostWal(d, view)) {
                 return acquire();
             }
         }
