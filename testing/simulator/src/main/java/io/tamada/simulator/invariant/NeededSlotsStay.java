@@ -56,7 +56,7 @@ public final class NeededSlotsStay extends Watching {
     private boolean needs(Machine member, String slot) {
         Long since = registeredSince.get("members/" + member.member().value());
         return SlotNames.of(member.member()).equals(slot)
-                && !tags.apply(member.name()).all().containsKey("replicatefrom")
+                && !tags.apply(member.member().value()).all().containsKey("replicatefrom")
                 && since != null
                 && world().scheduler().nowNanos() - since > KNOWN_AFTER;
     }
