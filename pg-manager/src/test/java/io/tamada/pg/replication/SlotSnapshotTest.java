@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 class SlotSnapshotTest extends ServerFixture {
 
     private static final String SLOT = " FROM pg_replication_slots WHERE slot_name = 'feed'";
-    private static final String REPLAYED = "SELECT pg_last_wal_replay_lsn() >= '%s'";
     private static final String HAS_FEEDBACK =
             "SELECT catalog_xmin IS NOT NULL FROM pg_replication_slots WHERE slot_name = 'two'";
 
@@ -138,8 +137,8 @@ class SlotSnapshotTest extends ServerFixture {
                 () -> {
                     leader.sql("INSERT INTO public.t VALUES (0)");
                     String end = leader.sql("SELECT pg_switch_wal()");
-                    standby.await(
-                            "the segment", _ -> "t".equals(standby.sql(REPLAYED.formatted(end))));
+                    String replayed = "SELECT pg_last_wal_replay_lsn() >= '" + end + "'";
+                    standby.await("the segment", _ -> "t".equals(standby.sql(replayed)));
                     leader.sql("CHECKPOINT");
                     return "lost".equals(leader.sql("SELECT wal_status" + SLOT));
                 });
