@@ -45,6 +45,17 @@ class StandbyChoiceRulesTest {
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("c"));
     }
 
+    /// One query reads the primary's position first, and the standbys' an instant later.
+    @Test
+    void a_stall_that_begins_within_the_probe_ends_too() {
+        a.commitsWait = true;
+        aSecondLater(1000, 1000, 2000).never(Rule.SYNC_NAMES);
+        aSecondLater(2000, 1000, 2000).never(Rule.SYNC_NAMES);
+        aSecondLater(2000, 1000, 2000).never(Rule.SYNC_NAMES);
+        assertThat(aSecondLater(2000, 1000, 2000).ordered(Rule.SYNC_NAMES))
+                .isEqualTo(new PostgresOrder.SetSynchronousStandbys("2 (b,c)"));
+    }
+
     @Test
     void a_replaced_standby_returns_at_once_if_its_successor_may_not_lead() {
         a.member("c", m -> m.tags(new Tags(Map.of("nofailover", true)))).commitsWait = true;

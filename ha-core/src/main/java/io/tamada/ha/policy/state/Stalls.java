@@ -97,8 +97,11 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
                 continue;
             }
             Stall before = waits.get(row.name());
+            // A probe reads the primary's position first, so it may miss the commit that waits.
             Stall stall =
-                    before != null && before.acknowledged.equals(row.position())
+                    before != null
+                                    && before.acknowledged.equals(row.position())
+                                    && before.needed.isAfter(row.position())
                             ? before
                             : new Stall(row.position(), primary, now);
             waiting.put(row.name(), stall);
