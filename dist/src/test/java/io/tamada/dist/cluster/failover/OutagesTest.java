@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,11 @@ class OutagesTest {
 
     private static void awaitExplanation(Cluster cluster, String cause, String nextStep)
             throws Exception {
+        awaitWhy(cluster, cause, nextStep);
+        assertDoctorReports(cluster, cause);
+    }
+
+    private static void awaitWhy(Cluster cluster, String cause, String nextStep) {
         Eventually.await(
                 "'why' begins with: " + cause,
                 LIMIT,
@@ -58,9 +64,14 @@ class OutagesTest {
                                     .collect(Collectors.joining("\n"));
                     return head.contains(cause) && head.contains(nextStep);
                 });
+    }
+
+    private static Shell.Result assertDoctorReports(Cluster cluster, String cause)
+            throws Exception {
         Shell.Result doctor = cluster.control("", "doctor");
         assertThat(doctor.out().replaceAll("\\s+", " ")).contains(cause);
         assertThat(doctor.code()).isNotZero();
+        return doctor;
     }
 
     private static ProcessHandle process(Member member, String type) throws SQLException {
@@ -304,7 +315,17 @@ class OutagesTest {
 
         Cluster.askForSwitchover(primary, next);
 
-        awaitExplanation(cluster, "'promote' makes no progress", "check the logs");
+        // The alarm ends when the promotion gives way, so neither tool waits for the other.
+        String cause = "'promote' makes no progress";
+        Eventually.await(
+                "the alarm",
+                LIMIT,
+                () -> next.rest().get("/verdict").body().contains("no_progress"));
+        FutureTask<Shell.Result> doctor =
+                new FutureTask<>(() -> assertDoctorReports(cluster, cause));
+        Thread.startVirtualThread(doctor);
+        awaitWhy(cluster, cause, "check the logs");
+        doctor.get();
         cluster.awaitPrimaryAmong(List.of(primary));
         cluster.awaitHealthy();
         assertThat(primary.query("SELECT x FROM public.t")).isEqualTo("1");
