@@ -111,6 +111,9 @@ public final class Mutants {
                             "quorum-too-small",
                             "it needs a lagging voter that alone survives; RelaxedRulesTest catches it"),
                     Map.entry(
+                            "unconfirmed-counts",
+                            "acknowledged_lsn keeps that standby from being elected, which only stops writes; SweepTest catches it"),
+                    Map.entry(
                             "half-replayed-votes",
                             "it needs commits that the leader has not published; RelaxedRulesTest catches it"),
                     Map.entry(
