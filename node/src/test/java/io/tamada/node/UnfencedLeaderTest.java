@@ -17,6 +17,7 @@ import io.tamada.testkit.internal.Waiter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -108,6 +109,8 @@ class UnfencedLeaderTest {
     @Test
     void doctorAcceptsAWatchdogAlone() throws IOException {
         Path device = Files.createFile(directory.resolve("watchdog"));
+        // A device that only root can open does not count.
+        Files.setPosixFilePermissions(device, PosixFilePermissions.fromString("rw-rw-rw-"));
         Practice practice = new Practice(directory.resolve("node"));
         practice.yaml += "lease_guard: off\nwatchdog: {device: " + device + "}\n";
 
