@@ -338,8 +338,13 @@ final class NodeWiring {
                         postgresSettings.superuserLogin(),
                         (to, event, by) ->
                                 problem(
-                                        relay.forward(
-                                                to, "POST", "/citus", Json.compact(event), by)),
+                                        relay.toOtherGroup()
+                                                .forward(
+                                                        to,
+                                                        "POST",
+                                                        "/citus",
+                                                        Json.compact(event),
+                                                        by)),
                         time);
     }
 

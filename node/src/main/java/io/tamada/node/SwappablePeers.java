@@ -88,6 +88,12 @@ final class SwappablePeers implements PeerClient, MemberRelay {
     }
 
     @Override
+    public MemberRelay toOtherGroup() {
+        return (to, method, path, body, by) ->
+                client.toOtherGroup().forward(to, method, path, body, by);
+    }
+
+    @Override
     public synchronized void close() {
         closePrevious();
         client.close();

@@ -159,6 +159,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             Function<Peer, List<MemberLogin.Question>> questions)
             throws InterruptedException {
         return all(
+                cluster,
                 peers,
                 by,
                 Retry.ONCE,
@@ -240,9 +241,29 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     @Override
     public Reply forward(Peer to, String method, String path, @Nullable String body, Deadline by)
             throws InterruptedException {
+        return forward(cluster, to, method, path, body, by);
+    }
+
+    @Override
+    public MemberRelay toOtherGroup() {
+        return (to, method, path, body, by) ->
+                forward(cluster.withAnyData(), to, method, path, body, by);
+    }
+
+    private Reply forward(
+            MemberIdentity group,
+            Peer to,
+            String method,
+            String path,
+            @Nullable String body,
+            Deadline by)
+            throws InterruptedException {
         return all(
+                        group,
                         List.of(to),
                         by,
+                        Retry.NEVER,
+                        _ -> List.of(),
                         peer ->
                                 builder(peer.apiUrl(), path)
                                         .header("Content-Type", "application/json")
@@ -285,12 +306,15 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             Function<HttpResponse<String>, T> read,
             Function<String, T> failure)
             throws InterruptedException {
-        return all(peers, by, Retry.NEVER, _ -> List.of(), request, read, failure);
+        return all(cluster, peers, by, Retry.NEVER, _ -> List.of(), request, read, failure);
     }
 
     /// Sends a request to every peer, waits until the deadline, and cancels the requests still in
     /// flight.
+    ///
+    /// @param group what the identities of the peers have in common
     private <T> Map<MemberName, T> all(
+            MemberIdentity group,
             Collection<Peer> peers,
             Deadline by,
             Retry retry,
@@ -312,6 +336,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                             peer.name(),
                             found.thenCompose(url ->
                                     sendTo(
+                                            group,
                                             peer.name(),
                                             request.apply(new Peer(peer.name(), url.toString())),
                                             questions.apply(peer),
@@ -334,6 +359,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
 
     /// Fails with [Unidentified] if someone else has the member's address.
     private CompletableFuture<HttpResponse<String>> sendTo(
+            MemberIdentity group,
             MemberName member,
             HttpRequest.Builder request,
             List<MemberLogin.Question> questions,
@@ -342,12 +368,10 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             Queue<CompletableFuture<?>> exchanges) {
         MemberLogin.Line line =
                 each -> send(HttpRequest.newBuilder(each, (_, _) -> true), by, retry, exchanges);
-        if (cluster.equals(MemberIdentity.UNKNOWN)) {
-            return login.send(request.build(), cluster.named(member), line, questions);
+        MemberIdentity wanted = group.named(member);
+        if (group.equals(MemberIdentity.UNKNOWN)) {
+            return login.send(request.build(), wanted, line, questions);
         }
-        // Each Citus group has a system identifier of its own.
-        boolean otherGroup = request.build().uri().getPath().equals("/citus");
-        MemberIdentity wanted = (otherGroup ? cluster.withAnyData() : cluster).named(member);
         return login.send(
                         request.header(MemberIdentity.HEADER, wanted.header()).build(),
                         wanted,

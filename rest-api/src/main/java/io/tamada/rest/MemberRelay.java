@@ -17,6 +17,12 @@ public interface MemberRelay {
     Reply forward(Peer to, String method, String path, @Nullable String body, Deadline by)
             throws InterruptedException;
 
+    /// Returns the relay for the members of other Citus groups, which have other system
+    /// identifiers.
+    default MemberRelay toOtherGroup() {
+        return this;
+    }
+
     /// The result of a forwarded request.
     sealed interface Reply {
 

@@ -166,6 +166,12 @@ public final class FakeNode implements HaNode {
 
     private final class Peers extends NoPeers implements MemberRelay {
         @Override
+        public MemberRelay toOtherGroup() {
+            return (to, method, path, body, by) ->
+                    forward(to, method, " in another group " + path, body, by);
+        }
+
+        @Override
         public Reply forward(
                 Peer to, String method, String path, @Nullable String body, Deadline by) {
             relayed.add(to.name() + " " + method + " " + path + " " + body);

@@ -236,6 +236,15 @@ class OutsidersTest {
     }
 
     @Test
+    void aCitusWorkerVouchesForAnotherAddressOfItsHost() {
+        assertThat(status(OUTSIDER, "POST", "/citus", "{\"group\": 1}")).isEqualTo(403);
+        node.documents.put(
+                "worker in another group /own-address?address=" + OUTSIDER, "{\"own\": true}");
+        assertThat(status(OUTSIDER, "POST", "/citus", "{\"group\": 1}")).isEqualTo(200);
+        assertThat(reload(OUTSIDER)).isEqualTo(403);
+    }
+
+    @Test
     void aCitusWorkerMayOnlySendTheEventsOfItsGroup() {
         assertThat(status(WORKER, "POST", "/citus", "{\"group\": 1}")).isEqualTo(200);
         assertThat(status(WORKER, "POST", "/citus", "{\"group\": 2}")).isEqualTo(403);

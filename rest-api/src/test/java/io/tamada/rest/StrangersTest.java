@@ -140,4 +140,20 @@ class StrangersTest {
         assertThat(client.failsafe(PING, List.of(peer), soon()).toString().contains("421"))
                 .isEqualTo(refused);
     }
+
+    @ParameterizedTest
+    @CsvSource({"'',pg0,true", "-other,pg0,false", "'',pg2,false"})
+    void anotherCitusGroupIsIdentifiedWithoutTheSystemIdentifier(
+            String suffix, String name, boolean right) throws Exception {
+        client.expectCluster(node.status().scope() + suffix, cluster("7000000000000000002"));
+        var _ = cluster("7000000000000000001");
+        Peer peer = peer(name, server.address().getPort());
+        String question = "/own-address?address=127.0.0.1";
+
+        assertThat(client.toOtherGroup().forward(peer, "GET", question, null, soon()))
+                .isInstanceOf(
+                        right ? MemberRelay.Reply.Answered.class : MemberRelay.Reply.Silent.class);
+        assertThat(client.forward(peer, "GET", question, null, soon()))
+                .isInstanceOf(MemberRelay.Reply.Silent.class);
+    }
 }

@@ -44,12 +44,23 @@ public final class Insiders {
     /// about an address that none of them has published.
     public boolean include(InetAddress address, @Nullable ClusterView view)
             throws InterruptedException {
+        return include(address, view, relay());
+    }
+
+    /// The same for the view of another Citus group.
+    public boolean includeOfGroup(InetAddress address, @Nullable ClusterView group)
+            throws InterruptedException {
+        return include(address, group, relay().toOtherGroup());
+    }
+
+    private boolean include(InetAddress address, @Nullable ClusterView view, MemberRelay relay)
+            throws InterruptedException {
         if (OwnHost.has(address)) {
             return true;
         }
         return view != null
                 && (new Allowlist(MemberAddresses.published(view), names).contains(address)
-                        || isClaimed(address, view));
+                        || isClaimed(address, view, relay));
     }
 
     /// Whether the address is known to be that of a member or of an entry of the failsafe list.
@@ -64,13 +75,15 @@ public final class Insiders {
     public MemberReport status(Peer member) throws InterruptedException {
         return MemberReport.parse(
                 read(
+                        relay(),
                         member,
                         "/patroni?cached=true",
                         statusQuestions,
                         Deadline.after(node.time(), TIMEOUT)));
     }
 
-    private boolean isClaimed(InetAddress address, ClusterView view) throws InterruptedException {
+    private boolean isClaimed(InetAddress address, ClusterView view, MemberRelay relay)
+            throws InterruptedException {
         List<Peer> members =
                 view.members().values().stream()
                         .<Peer>mapMulti((member, found) -> {
@@ -84,8 +97,8 @@ public final class Insiders {
         CompletionService<String> answers = new ExecutorCompletionService<>(threads);
         for (Peer member : members) {
             var _ =
-                    answers.submit(
-                            () -> read(member, OwnHost.question(address), addressQuestions, by));
+                    answers.submit(() ->
+                            read(relay, member, OwnHost.question(address), addressQuestions, by));
         }
         for (Peer _ : members) {
             Future<String> answer = answers.poll(by.remaining().toNanos(), TimeUnit.NANOSECONDS);
@@ -98,10 +111,18 @@ public final class Insiders {
         return false;
     }
 
+    private MemberRelay relay() {
+        return node.peers() instanceof MemberRelay relay
+                ? relay
+                : (_, _, _, _, _) ->
+                        new MemberRelay.Reply.Silent("this member cannot query others");
+    }
+
     /// Returns an empty text if there is no response.
-    private String read(Peer member, String path, Semaphore limit, Deadline by)
+    private static String read(
+            MemberRelay relay, Peer member, String path, Semaphore limit, Deadline by)
             throws InterruptedException {
-        if (!(node.peers() instanceof MemberRelay relay) || !limit.tryAcquire()) {
+        if (!limit.tryAcquire()) {
             return "";
         }
         try {

@@ -51,7 +51,7 @@ public record Senders(HaNode node, HostProgram program, Insiders insiders, int b
                                 && number <= Integer.MAX_VALUE
                         ? program.group(number.intValue()).orElse(null)
                         : null;
-        return insiders.include(request.remote(), group)
+        return insiders.includeOfGroup(request.remote(), group)
                 ? endpoint.answer(request)
                 : Authorization.outsider(request);
     }
