@@ -65,6 +65,8 @@ final class NodeWiring {
     private final NodeHost host;
     private final TimeSource time = new SystemTime();
     private final ReloadAlarm reloadAlarm = new ReloadAlarm();
+    private final CertificateAlarms certificates =
+            new CertificateAlarms(time, PlatformThreads.pool("certificates"));
 
     /// The components to close when the node terminates, in order of creation.
     private final List<AutoCloseable> parts = new ArrayList<>();
@@ -387,6 +389,7 @@ final class NodeWiring {
     private List<Problem> problems(LocalConfiguration local, @Nullable Poolers poolers) {
         List<Problem> all = new ArrayList<>(SamplePasswords.problems(local));
         all.addAll(reloadAlarm.problems());
+        all.addAll(certificates.problems(local));
         if (poolers != null) {
             all.addAll(poolers.problems());
         }

@@ -55,6 +55,7 @@ final class ClientTls {
     private static TrustManager trust(PeerSettings settings) throws IOException {
         return switch (settings.verification()) {
             case NONE -> TlsManagers.lenient(null);
+            case ISSUER -> TlsManagers.ignoringDates(settings.cafile());
             // Members are often addressed by IP address, so the host name is not checked.
             case CHAIN -> TlsManagers.lenient(TlsManagers.trustManager(settings.cafile()));
             case FULL -> TlsManagers.trustManager(settings.cafile());

@@ -30,7 +30,10 @@ public record PeerSettings(
 
     public enum Verification {
         NONE,
-        /// The certificate must be signed by a trusted CA. The host name is not checked.
+        /// The certificate must be signed by a trusted CA, but may have expired.
+        ISSUER,
+        /// The certificate must be signed by a trusted CA, and be valid now. The host name is not
+        /// checked.
         CHAIN,
         /// The certificate must also match the host name.
         FULL
@@ -38,10 +41,10 @@ public record PeerSettings(
 
     /// Parses the `ctl` section, falling back to `restapi` for unset values.
     ///
-    /// By default, the chain of a peer's certificate is verified if a CA or a client certificate is
-    /// configured, and host names are not checked. As in Patroni, `ctl.insecure` turns that off
-    /// only without a client certificate. `ctl.verify_peers` (`none`, `chain`, `full`) sets the
-    /// mode explicitly.
+    /// `ctl.verify_peers` (`none`, `chain`, `full`) sets the verification. Otherwise the chain is
+    /// verified if a client certificate is configured, as in Patroni. A CA alone is not a request
+    /// for verification: it keeps impostors out, unless `ctl.insecure` is set, but an expired
+    /// certificate must not prevent a failover.
     ///
     /// @throws IllegalArgumentException if a value is invalid; the message gives the setting, its
     ///   value and the valid values
@@ -54,19 +57,20 @@ public record PeerSettings(
                 Values.bool(ctl.at(AgentKeys.CTL_INSECURE.leaf()))
                         .orElse(AgentKeys.CTL_INSECURE.defaultValue());
         Object password = ctl.at("keyfile_password");
+        Verification withCa = cafile == null || insecure ? Verification.NONE : Verification.ISSUER;
         return new PeerSettings(
                 own != null ? own : Credentials.of("restapi", restapi),
                 certfile,
                 path(ctl, "keyfile"),
                 password == null ? null : password.toString(),
                 cafile,
-                verification(ctl, certfile != null || (cafile != null && !insecure)));
+                verification(ctl, certfile != null ? Verification.CHAIN : withCa));
     }
 
-    private static Verification verification(ConfigDocument ctl, boolean byDefault) {
+    private static Verification verification(ConfigDocument ctl, Verification byDefault) {
         Object raw = ctl.at("verify_peers");
         if (raw == null) {
-            return byDefault ? Verification.CHAIN : Verification.NONE;
+            return byDefault;
         }
         return switch (raw.toString().toLowerCase(Locale.ROOT)) {
             case "none" -> Verification.NONE;

@@ -74,6 +74,7 @@ public final class RestServer implements AutoCloseable {
         this.authorization = authorization(settings, transition);
         this.tlsOptional = transition.tlsOptional();
         this.tls = settings.tls() == null ? null : new ServerTls(settings.tls(), node.time());
+        routes.reads().servedWith(tls);
         this.transport = listen(settings, tls, authorization);
     }
 
@@ -171,6 +172,7 @@ public final class RestServer implements AutoCloseable {
         authorization = nextAuthorization;
         tlsOptional = transition.tlsOptional();
         tls = nextTls;
+        routes.reads().servedWith(nextTls);
         settings = next;
     }
 

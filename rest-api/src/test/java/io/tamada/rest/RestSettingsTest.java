@@ -92,7 +92,7 @@ class RestSettingsTest {
                 ConfigDocument.of(
                         Map.of("auth", "u:p", "cafile", "ca", "certfile", "not for clients"));
         PeerSettings plain = PeerSettings.of(ConfigDocument.EMPTY, restapi);
-        assertThat(plain.verification()).isEqualTo(Verification.CHAIN);
+        assertThat(plain.verification()).isEqualTo(Verification.ISSUER);
         assertThat(PeerSettings.of(ConfigDocument.EMPTY, ConfigDocument.EMPTY).verification())
                 .isEqualTo(Verification.NONE);
         assertThat(

@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import io.tamada.dcs.tls.PemFiles;
 import static io.tamada.rest.Statuses.PG0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -102,6 +103,63 @@ class TlsTest {
             assertThat(ask(misnamed, null, null, Verification.NONE))
                     .isInstanceOf(PeerAnswer.Answered.class);
         }
+    }
+
+    @Test
+    void anExpiredCertificateIsRejectedOnlyIfVerificationWasRequested() throws Exception {
+        Path expired = certificates.signExpired("expired").both();
+        Path otherCa = Certificates.authority(folder.resolve("unrelated")).ca();
+        try (RestServer server = RestServer.start(settings(expired, "none"), node, () -> {})) {
+            assertThat(askWith(server, Map.of(), certificates.ca()))
+                    .isInstanceOf(PeerAnswer.Answered.class);
+            assertThat(askWith(server, Map.of(), otherCa)).isInstanceOf(PeerAnswer.Silent.class);
+            assertThat(askWith(server, Map.of("verify_peers", "chain"), certificates.ca()))
+                    .isInstanceOf(PeerAnswer.Silent.class);
+            assertThat(
+                            askWith(
+                                    server,
+                                    Map.of("certfile", clientFile.toString()),
+                                    certificates.ca()))
+                    .isInstanceOf(PeerAnswer.Silent.class);
+        }
+    }
+
+    private PeerAnswer askWith(RestServer server, Map<String, String> ctl, Path cafile)
+            throws Exception {
+        PeerSettings settings =
+                PeerSettings.of(
+                        ConfigDocument.of(ctl),
+                        ConfigDocument.of(Map.of("cafile", cafile.toString())));
+        try (HttpPeerClient client = new HttpPeerClient(settings)) {
+            return ask(server, client);
+        }
+    }
+
+    @Test
+    void theMetricShowsTheExpiryOfTheServedCertificate() throws Exception {
+        Path expired = certificates.signExpired("former").both();
+        Path current = Files.copy(expired, folder.resolve("measured.pem"));
+        try (RestServer server = RestServer.start(settings(current, "none"), node, () -> {})) {
+            assertThat(send(server, context(null, Verification.NONE), "GET /metrics"))
+                    .contains(expiryOf(expired));
+
+            Files.copy(serverFile, current, StandardCopyOption.REPLACE_EXISTING);
+            node.time.advance(Duration.ofMinutes(1));
+            assertThat(send(server, context(null), "GET /metrics")).contains(expiryOf(serverFile));
+
+            Files.writeString(current, "half a certificate");
+            node.time.advance(Duration.ofMinutes(1));
+            assertThat(send(server, context(null), "GET /metrics")).contains(expiryOf(serverFile));
+
+            server.reload(RestSettings.on(new HostPort("127.0.0.1", 0)));
+            assertThat(server.metrics()).noneMatch(metric -> metric.name().contains("certificate"));
+        }
+    }
+
+    private String expiryOf(Path file) throws IOException {
+        X509Certificate first = (X509Certificate) PemFiles.certificates(file).getFirst();
+        return "patroni_restapi_certificate_expiry{scope=\"%s\",name=\"pg0\"} %d\n"
+                .formatted(node.status().scope(), first.getNotAfter().toInstant().getEpochSecond());
     }
 
     @Test
@@ -308,8 +366,13 @@ class TlsTest {
     }
 
     private static SSLContext context(@Nullable Path certfile) throws IOException {
+        return context(certfile, Verification.CHAIN);
+    }
+
+    private static SSLContext context(@Nullable Path certfile, Verification verification)
+            throws IOException {
         return ClientTls.context(
-                new PeerSettings(null, certfile, null, null, certificates.ca(), Verification.CHAIN),
+                new PeerSettings(null, certfile, null, null, certificates.ca(), verification),
                 new SystemTime());
     }
 

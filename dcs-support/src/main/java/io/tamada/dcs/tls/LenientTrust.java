@@ -1,5 +1,6 @@
 package io.tamada.dcs.tls;
 
+import javax.net.ssl.X509TrustManager;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -11,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// is given a delegate.
 final class LenientTrust extends X509ExtendedTrustManager {
 
-    private final @Nullable X509ExtendedTrustManager chain;
+    private final @Nullable X509TrustManager chain;
 
-    LenientTrust(@Nullable X509ExtendedTrustManager chain) {
+    LenientTrust(@Nullable X509TrustManager chain) {
         this.chain = chain;
     }
 

@@ -99,6 +99,15 @@ public final class TlsManagers {
         return new LenientTrust(chain);
     }
 
+    /// Creates a trust manager that accepts a server whose certificate one of these CAs has signed,
+    /// whatever its host name and the current date.
+    ///
+    /// @param cafile null to use the Java runtime's trust store
+    /// @throws IOException if the file is unusable
+    public static X509ExtendedTrustManager ignoringDates(@Nullable Path cafile) throws IOException {
+        return new LenientTrust(new UndatedTrust(trustManager(cafile)));
+    }
+
     /// Creates a context with these managers.
     ///
     /// @param keys null to present no certificate

@@ -61,8 +61,8 @@ final class RestAccessCheck implements Check {
             return Optional.empty();
         }
         try {
-            // TLS 1.3 has no name for its key exchange.
-            TlsManagers.trustManager(peers.cafile())
+            // An expiry has its own alarm. TLS 1.3 has no name for its key exchange.
+            TlsManagers.ignoringDates(peers.cafile())
                     .checkServerTrusted(
                             PemFiles.certificates(tls.certfile()).toArray(X509Certificate[]::new),
                             "UNKNOWN");
@@ -80,7 +80,7 @@ final class RestAccessCheck implements Check {
                                             tls.certfile(),
                                             Objects.toString(peers.cafile(), "Java's trust store")),
                             "members with these settings cannot reach this one, which can prevent a failover",
-                            "set ctl.cacert to the CAs of all members' certificates, or renew the certificate"));
+                            "set ctl.cacert to the CAs of all members' certificates, or replace the certificate"));
         }
     }
 }

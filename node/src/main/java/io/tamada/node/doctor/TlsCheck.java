@@ -1,5 +1,6 @@
 package io.tamada.node.doctor;
 
+import io.tamada.node.internal.TlsFiles;
 import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
@@ -24,43 +25,10 @@ final class TlsCheck implements Check {
     /// warning period is at most this fraction of the lifetime.
     private static final int LIFETIME_DIVISOR = 5;
 
-    /// The TLS settings of one section.
-    ///
-    /// @param why what fails without these files
-    private record TlsFiles(
-            String section, String cert, String key, String password, String ca, String why) {}
-
     @Override
     public List<Diagnosis> examine(DiagnosticContext context) {
         List<Diagnosis> found = new ArrayList<>();
-        check(
-                context,
-                new TlsFiles(
-                        "restapi",
-                        "certfile",
-                        "keyfile",
-                        "keyfile_password",
-                        "cafile",
-                        "the REST API is unavailable, and other members cannot reach this member"),
-                found);
-        check(
-                context,
-                new TlsFiles(
-                        "ctl",
-                        "certfile",
-                        "keyfile",
-                        "keyfile_password",
-                        "cacert",
-                        "this member cannot reach the other members"),
-                found);
-        // The DCS sections use one of two sets of setting names.
-        String store = context.local().storeSection();
-        String why = "the DCS is unreachable";
-        check(context, new TlsFiles(store, "cert", "key", "key_password", "cacert", why), found);
-        check(
-                context,
-                new TlsFiles(store, "certfile", "keyfile", "keyfile_password", "cafile", why),
-                found);
+        TlsFiles.all(context.local().storeSection()).forEach(files -> check(context, files, found));
         return found;
     }
 

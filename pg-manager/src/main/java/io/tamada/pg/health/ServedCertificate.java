@@ -1,5 +1,7 @@
 package io.tamada.pg.health;
 
+import java.util.stream.Stream;
+import java.util.List;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -23,7 +25,8 @@ final class ServedCertificate implements X509TrustManager {
 
     private ServedCertificate() {}
 
-    static X509Certificate of(ServerAddress address) throws IOException, GeneralSecurityException {
+    static List<X509Certificate> chain(ServerAddress address)
+            throws IOException, GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {new ServedCertificate()}, null);
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
@@ -41,7 +44,9 @@ final class ServedCertificate implements X509TrustManager {
                                     .createSocket(
                                             socket, address.host(), address.firstPort(), true)) {
                 tls.startHandshake();
-                return (X509Certificate) tls.getSession().getPeerCertificates()[0];
+                return Stream.of(tls.getSession().getPeerCertificates())
+                        .map(X509Certificate.class::cast)
+                        .toList();
             }
         }
     }

@@ -69,7 +69,7 @@ public final class ServerReadBack {
     private final Reconciler unwritable;
     private final Reconciler failures;
     private final ReplicationLogin login;
-    private final CertificateExpiry certificates = new CertificateExpiry();
+    private final ServerCertificates certificates = new ServerCertificates();
     private final ReadOnlyDefaults readOnlyDefaults = new ReadOnlyDefaults();
     private final LocaleWatch locales;
     private final RepairOutlook repairs = new RepairOutlook();

@@ -326,6 +326,34 @@ class ServerReadBackTest extends ServerFixture {
 
     @Test
     @Tag("full")
+    void anExpiredCaForClientsIsReported() throws Exception {
+        Certificates authority =
+                Certificates.authority(Files.createDirectory(folder.resolve("tls")));
+        Path pem = authority.sign("server", "127.0.0.1").both();
+        Files.setPosixFilePermissions(pem, DurableFiles.OWNER_ONLY);
+        Path expired = authority.signExpired("clients").certificate();
+        Map<String, Object> tls =
+                Map.of(
+                        "ssl",
+                        "on",
+                        "ssl_cert_file",
+                        pem.toString(),
+                        "ssl_key_file",
+                        pem.toString(),
+                        "ssl_ca_file",
+                        expired.toString());
+        TestServer server = server("one", Map.of("parameters", parameters(tls)));
+        server.bootstrap();
+        server.await(
+                "the alarm",
+                _ ->
+                        server.problems()
+                                .toString()
+                                .contains("a CA certificate in " + expired + " expired"));
+    }
+
+    @Test
+    @Tag("full")
     void aStreamThatCouldNotBeOpenedAgainIsReported() {
         TestServer primary = server("one");
         TestServer standby = server("two");

@@ -1,5 +1,7 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.rest.http.ServerTls;
+import java.time.Instant;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.peer.ErrorCode;
@@ -72,6 +74,7 @@ public final class ReadEndpoints {
     private final Semaphore waiters = new Semaphore(WAITING_MAX);
     private volatile @Nullable Rendered rendered;
     private volatile @Nullable Metrics metrics;
+    private volatile @Nullable ServerTls tls;
 
     ReadEndpoints(HaNode node, HostProgram program, AbsentMembers absent) {
         this.node = node;
@@ -202,7 +205,14 @@ public final class ReadEndpoints {
             return known.page();
         }
         Response page =
-                Response.text(200, MetricsText.of(status, survey.recent(), journalEntries(), now))
+                Response.text(
+                                200,
+                                MetricsText.of(
+                                        status,
+                                        survey.recent(),
+                                        certificateExpiry(),
+                                        journalEntries(),
+                                        now))
                         .as("text/plain; version=0.0.4; charset=utf-8");
         metrics = new Metrics(status, now, page);
         return page;
@@ -300,6 +310,16 @@ public final class ReadEndpoints {
         }
     }
 
+    /// Sets the certificate that the metrics describe; null for plain HTTP.
+    public void servedWith(@Nullable ServerTls next) {
+        tls = next;
+    }
+
+    private @Nullable Instant certificateExpiry() {
+        ServerTls current = tls;
+        return current == null ? null : current.expiry();
+    }
+
     private long journalEntries() {
         List<JournalEntry> newest = node.journal(1);
         return newest.isEmpty() ? 0 : newest.getLast().sequence();
@@ -308,7 +328,11 @@ public final class ReadEndpoints {
     /// The content of `GET /metrics`.
     public List<Metric> metricValues() throws InterruptedException {
         return MetricsText.values(
-                node.status(), survey.recent(), journalEntries(), node.time().nanos());
+                node.status(),
+                survey.recent(),
+                certificateExpiry(),
+                journalEntries(),
+                node.time().nanos());
     }
 
     /// The content of `GET /patroni`, made of JSON's types alone.

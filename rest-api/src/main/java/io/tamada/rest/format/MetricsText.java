@@ -1,5 +1,6 @@
 package io.tamada.rest.format;
 
+import java.time.Instant;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.TurnTimes;
@@ -49,21 +50,40 @@ public final class MetricsText {
 
     /// @param journalEntries the sequence number of the newest journal entry
     /// @param health null if there is no recent verdict
+    /// @param certificateExpiry of the REST API's certificate; null without HTTPS
     public static String of(
-            HaStatus status, @Nullable ClusterHealth health, long journalEntries, long now) {
-        return page(status, health, journalEntries, now).out.toString();
+            HaStatus status,
+            @Nullable ClusterHealth health,
+            @Nullable Instant certificateExpiry,
+            long journalEntries,
+            long now) {
+        return page(status, health, certificateExpiry, journalEntries, now).out.toString();
     }
 
     /// The same as values.
     public static List<Metric> values(
-            HaStatus status, @Nullable ClusterHealth health, long journalEntries, long now) {
-        return List.copyOf(page(status, health, journalEntries, now).samples);
+            HaStatus status,
+            @Nullable ClusterHealth health,
+            @Nullable Instant certificateExpiry,
+            long journalEntries,
+            long now) {
+        return List.copyOf(page(status, health, certificateExpiry, journalEntries, now).samples);
     }
 
     private static MetricsText page(
-            HaStatus status, @Nullable ClusterHealth health, long journalEntries, long now) {
+            HaStatus status,
+            @Nullable ClusterHealth health,
+            @Nullable Instant certificateExpiry,
+            long journalEntries,
+            long now) {
         MetricsText page = new MetricsText(status, journalEntries, now);
         page.compatible();
+        if (certificateExpiry != null) {
+            page.gauge(
+                    "patroni_restapi_certificate_expiry",
+                    "Expiry of the certificate that the REST API presents, in seconds since the Unix epoch; absent without HTTPS.",
+                    certificateExpiry.getEpochSecond());
+        }
         page.own();
         if (health != null) {
             page.verdict(health);

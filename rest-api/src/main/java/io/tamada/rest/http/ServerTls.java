@@ -1,5 +1,9 @@
 package io.tamada.rest.http;
 
+import io.tamada.dcs.tls.CertificateExpiry;
+import io.tamada.dcs.tls.PemFiles;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import io.tamada.dcs.tls.RenewingFiles;
 import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.time.TimeSource;
@@ -18,6 +22,7 @@ public final class ServerTls {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
     private final RenewingFiles<SSLContext> contexts;
+    private volatile Instant expiry = Instant.EPOCH;
     private final SSLContext context;
 
     /// @throws IOException if a file cannot be read; the message names the file and the cause
@@ -32,16 +37,31 @@ public final class ServerTls {
                                 : List.of(certfile, keyfile, cafile),
                         time,
                         CHECK_INTERVAL,
-                        () ->
-                                TlsManagers.context(
-                                        TlsManagers.keyManager(
-                                                certfile, keyfile, settings.keyfilePassword()),
-                                        cafile == null ? null : TlsManagers.trustManager(cafile)));
+                        () -> {
+                            SSLContext loaded =
+                                    TlsManagers.context(
+                                            TlsManagers.keyManager(
+                                                    certfile, keyfile, settings.keyfilePassword()),
+                                            cafile == null
+                                                    ? null
+                                                    : TlsManagers.trustManager(cafile));
+                            expiry =
+                                    CertificateExpiry.end(
+                                            (X509Certificate)
+                                                    PemFiles.certificates(certfile).getFirst());
+                            return loaded;
+                        });
         context = TlsManagers.renewing(contexts);
     }
 
     public SSLContext context() {
         return context;
+    }
+
+    /// Returns when the certificate expires that a new connection gets.
+    public Instant expiry() {
+        SSLContext _ = contexts.get();
+        return expiry;
     }
 
     /// Reloads the files.

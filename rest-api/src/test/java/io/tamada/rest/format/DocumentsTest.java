@@ -407,6 +407,6 @@ class DocumentsTest {
     }
 
     private static String metrics(HaStatus status) {
-        return MetricsText.of(status, null, 42, NOW);
+        return MetricsText.of(status, null, null, 42, NOW);
     }
 }

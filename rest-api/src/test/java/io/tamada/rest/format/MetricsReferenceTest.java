@@ -1,5 +1,6 @@
 package io.tamada.rest.format;
 
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.health.ClusterHealth;
@@ -52,7 +53,7 @@ class MetricsReferenceTest {
         ClusterHealth health =
                 ClusterHealth.of(
                         new HealthFacts("batman", view, status.settings(), true, Map.of()));
-        String response = MetricsText.of(status, health, 0, Statuses.NOW);
+        String response = MetricsText.of(status, health, Instant.EPOCH, 0, Statuses.NOW);
         List<String> rows =
                 FAMILY.matcher(response).results().map(MetricsReferenceTest::row).toList();
         assertThat(rows)

@@ -1,0 +1,113 @@
+package io.tamada.node;
+
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.dcs.tls.CertificateExpiry;
+import io.tamada.dcs.tls.PemFiles;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.internal.Values;
+import io.tamada.node.internal.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/// Reports the certificates of the REST API, of the requests to other members and of the DCS, and
+/// their CAs, before they expire.
+final class CertificateAlarms {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    private final TimeSource time;
+    private final Executor background;
+
+    /// The last usable content of each file, which is what the agent's connections use.
+    private final Map<Path, List<X509Certificate>> loaded = new HashMap<>();
+
+    private Deadline next;
+    private boolean reading;
+    private volatile List<Problem> problems = List.of();
+
+    /// @param background reads the files, so that a disk that hangs does not hold up the HA loop
+    CertificateAlarms(TimeSource time, Executor background) {
+        this.time = time;
+        this.background = background;
+        this.next = Deadline.after(time, Duration.ZERO);
+    }
+
+    /// Returns the result of the last reading, and begins the next one if it is due.
+    synchronized List<Problem> problems(LocalConfiguration local) {
+        if (!reading && next.hasPassed()) {
+            reading = true;
+            background.execute(() -> {
+                try {
+                    problems = read(local).problems(time.wall());
+                } finally {
+                    finished();
+                }
+            });
+        }
+        return problems;
+    }
+
+    private synchronized void finished() {
+        reading = false;
+        next = Deadline.after(time, INTERVAL);
+    }
+
+    private CertificateExpiry read(LocalConfiguration local) {
+        CertificateExpiry all = new CertificateExpiry();
+        Map<Path, List<X509Certificate>> authorities = new LinkedHashMap<>();
+        boolean https = file(local.document().section("restapi"), "certfile") != null;
+        for (TlsFiles files : TlsFiles.all(local.storeSection())) {
+            if (!https && !files.section().equals(local.storeSection())) {
+                continue;
+            }
+            ConfigDocument section = local.document().section(files.section());
+            Path own = file(section, files.cert());
+            if (own != null) {
+                Path key = Objects.requireNonNullElse(file(section, files.key()), own);
+                String password = Objects.toString(section.at(files.password()), null);
+                all.addChain("the certificate in " + own, certificates(own, key, password));
+            }
+            Path ca = file(section, files.ca());
+            if (ca != null && Values.bool(section.at("verify")).orElse(true)) {
+                authorities.put(ca, certificates(ca, null, null));
+            }
+        }
+        authorities.forEach((file, bundle) -> all.addAuthorities(file.toString(), bundle));
+        return all;
+    }
+
+    /// @param key null for a file of CAs
+    private List<X509Certificate> certificates(
+            Path file, @Nullable Path key, @Nullable String password) {
+        try {
+            List<X509Certificate> found =
+                    PemFiles.certificates(file).stream().map(X509Certificate.class::cast).toList();
+            if (key == null
+                    || !loaded.containsKey(file)
+                    || found.equals(loaded.get(file))
+                    || PemFiles.belongTogether(
+                            PemFiles.privateKey(key, password), found.getFirst())) {
+                loaded.put(file, found);
+            }
+        } catch (IOException _) {
+            // Whatever uses the file reports that, and keeps its previous content too.
+        }
+        return loaded.getOrDefault(file, List.of());
+    }
+
+    private static @Nullable Path file(ConfigDocument section, String setting) {
+        return section.at(setting) instanceof String name && !name.isBlank() ? Path.of(name) : null;
+    }
+}

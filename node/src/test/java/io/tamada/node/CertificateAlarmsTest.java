@@ -1,0 +1,127 @@
+package io.tamada.node;
+
+import io.tamada.testkit.internal.ShelfConfiguration;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.configuration.ConfigurationReader;
+import io.tamada.testkit.internal.ManualTime;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.testkit.Certificates;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CertificateAlarmsTest {
+    private static final String RAFT = "raft: {self_addr: '127.0.0.1:2'}";
+
+    private final ManualTime time = new ManualTime();
+    private final CertificateAlarms alarms = new CertificateAlarms(time, Runnable::run);
+
+    @TempDir private Path directory;
+    private Certificates authority;
+    private Certificates.Signed valid;
+    private Certificates.Signed expired;
+
+    @BeforeEach
+    void sign() throws Exception {
+        authority = Certificates.authority(directory.resolve("tls"));
+        valid = authority.sign("valid", "127.0.0.1");
+        expired = authority.signExpired("expired");
+        time.setWall(Instant.now());
+    }
+
+    private List<String> alarms(String yaml) {
+        String text =
+                yaml.replace("LISTEN", "listen: '127.0.0.1:1'")
+                        .replace("VALID", valid.both().toString())
+                        .replace("EXPIRED", expired.both().toString());
+        time.advance(Duration.ofMinutes(1));
+        return alarms
+                .problems(
+                        new ConfigurationReader(
+                                        ShelfConfiguration.write(directory, text),
+                                        Map.of(),
+                                        DcsProviders.visibleTo(getClass().getClassLoader()))
+                                .read())
+                .stream()
+                .map(problem -> problem.code() + ": " + problem.text())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                RAFT + "\nrestapi: {LISTEN, certfile: EXPIRED}",
+                RAFT + "\nrestapi: {LISTEN, certfile: VALID, cafile: EXPIRED}",
+                RAFT + "\nrestapi: {LISTEN, certfile: VALID}\nctl: {certfile: EXPIRED}",
+                RAFT + "\nrestapi: {LISTEN, certfile: VALID}\nctl: {cacert: EXPIRED}",
+                RAFT + "\nrestapi: {LISTEN, certfile: EXPIRED}\nctl: {certfile: EXPIRED}",
+                "restapi: {LISTEN}\nraft: {self_addr: '127.0.0.1:2', certfile: EXPIRED, keyfile: EXPIRED, cafile: VALID}",
+                "restapi: {LISTEN}\nraft: {self_addr: '127.0.0.1:2', certfile: VALID, keyfile: VALID, cafile: EXPIRED}",
+                "restapi: {LISTEN}\netcd3: {host: '127.0.0.1:2', protocol: https, cert: EXPIRED, key: EXPIRED}",
+                "restapi: {LISTEN}\netcd3: {host: '127.0.0.1:2', protocol: https, cacert: EXPIRED}"
+            })
+    void anExpiredCertificateIsReportedOnce(String yaml) {
+        assertThat(alarms(yaml))
+                .singleElement()
+                .asString()
+                .contains("certificate_expired", expired.both().toString());
+    }
+
+    @Test
+    void theCaThatIsInUseIsAnnouncedAndNoOtherOfItsFile() throws Exception {
+        Path newer = Certificates.authority(directory.resolve("newer")).ca();
+        Path bundle = directory.resolve("bundle.crt");
+        Files.writeString(
+                bundle,
+                Files.readString(expired.certificate())
+                        + Files.readString(authority.ca())
+                        + Files.readString(newer));
+        String yaml = RAFT + "\nrestapi: {LISTEN, certfile: VALID, cafile: " + bundle + "}";
+        assertThat(alarms(yaml)).isEmpty();
+
+        // These certificates are valid for ten days.
+        time.setWall(Instant.now().plus(Duration.ofDays(9).plusHours(6)));
+        assertThat(alarms(yaml))
+                .satisfiesExactly(
+                        own ->
+                                assertThat(own)
+                                        .contains(
+                                                "certificate_expiring",
+                                                valid.both() + " expires at"),
+                        ca ->
+                                assertThat(ca)
+                                        .contains("certificate_expiring", bundle + " expires at"));
+    }
+
+    @Test
+    void theAlarmEndsWhenTheCertificateAndItsKeyAreRenewed() throws Exception {
+        Path certfile = Files.copy(expired.certificate(), directory.resolve("node.crt"));
+        Path keyfile = Files.copy(expired.key(), directory.resolve("node.key"));
+        String yaml =
+                RAFT
+                        + "\nrestapi: {LISTEN, certfile: %s, keyfile: %s}"
+                                .formatted(certfile, keyfile);
+        assertThat(alarms(yaml)).hasSize(1);
+
+        Files.copy(valid.certificate(), certfile, REPLACE_EXISTING);
+        assertThat(alarms(yaml)).hasSize(1);
+        Files.copy(valid.key(), keyfile, REPLACE_EXISTING);
+        assertThat(alarms(yaml)).isEmpty();
+    }
+
+    @Test
+    void theFilesOfARestApiWithoutTlsRaiseNoAlarm() {
+        assertThat(alarms(RAFT + "\nrestapi: {LISTEN, cafile: EXPIRED}\nctl: {certfile: EXPIRED}"))
+                .isEmpty();
+    }
+}
