@@ -257,6 +257,9 @@ final class AgentSettings {
                 local(AgentKeys.RESTAPI_REQUEST_QUEUE_SIZE)
                         .with(Effect.RESTART)
                         .env("RESTAPI_REQUEST_QUEUE_SIZE"),
+                local(AgentKeys.RESTAPI_HANDSHAKE_TIMEOUT).env("RESTAPI_HANDSHAKE_TIMEOUT"),
+                local(AgentKeys.RESTAPI_REQUEST_TIMEOUT).env("RESTAPI_REQUEST_TIMEOUT"),
+                local(AgentKeys.RESTAPI_MAX_REQUEST_BODY_SIZE).env("RESTAPI_MAX_REQUEST_BODY_SIZE"),
                 local(AgentKeys.RESTAPI_SERVER_TOKENS).env("RESTAPI_SERVER_TOKENS"),
                 local(
                                 "restapi.thread_pool_size",

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The effective value of one setting, interpreted as in Patroni.
@@ -32,7 +33,10 @@ record InterpretedValue(@Nullable Object value, @Nullable Severity severity, Str
                     "watchdog",
                     "citus",
                     "bootstrap",
+                    "restapi.handshake_timeout",
+                    "restapi.max_request_body_size",
                     "restapi.request_queue_size",
+                    "restapi.request_timeout",
                     "restapi.server_tokens",
                     "restapi.thread_pool_size",
                     "restapi.verify_client",
@@ -69,6 +73,10 @@ record InterpretedValue(@Nullable Object value, @Nullable Severity severity, Str
                     "postgresql.use_unix_socket_repl",
                     "postgresql.remove_data_directory_on_rewind_failure",
                     "postgresql.remove_data_directory_on_diverged_timelines");
+
+    /// Settings for which a number below the range gives the minimum instead of the default.
+    private static final Pattern RAISED_TO_MINIMUM =
+            Pattern.compile("(log|tags)\\..*|restapi\\.(.*_timeout|max_request_body_size)");
 
     private static final ValueType LEVEL = Setting.local(AgentKeys.LOG_LEVEL).type();
 
@@ -168,7 +176,7 @@ record InterpretedValue(@Nullable Object value, @Nullable Severity severity, Str
             if (name.equals("log.mode")) {
                 return replaced(given & PERMISSION_BITS);
             }
-            if (given > range.max() || name.startsWith("log.") || name.startsWith("tags.")) {
+            if (given > range.max() || RAISED_TO_MINIMUM.matcher(name).matches()) {
                 return replaced(Math.clamp(given, range.min(), range.max()));
             }
         }

@@ -173,6 +173,35 @@ public final class AgentKeys {
                     4096,
                     "Maximum number of connections waiting to be accepted (listen backlog).");
 
+    /// A Java client that has just started on a busy host can need more than Patroni's two seconds.
+    public static final Amount RESTAPI_HANDSHAKE_TIMEOUT =
+            new Amount(
+                    "restapi.handshake_timeout",
+                    Unit.NONE,
+                    10,
+                    1,
+                    Integer.MAX_VALUE,
+                    "Seconds for which the server waits for a client during the TLS handshake.");
+
+    public static final Amount RESTAPI_REQUEST_TIMEOUT =
+            new Amount(
+                    "restapi.request_timeout",
+                    Unit.NONE,
+                    5,
+                    1,
+                    Integer.MAX_VALUE,
+                    "Seconds for which a client may send nothing of its request, or read nothing of the response.");
+
+    /// A body is parsed in the agent's small heap, and no command needs more than the default.
+    public static final Amount RESTAPI_MAX_REQUEST_BODY_SIZE =
+            new Amount(
+                    "restapi.max_request_body_size",
+                    Unit.NONE,
+                    1 << 20,
+                    1024,
+                    4 << 20,
+                    "Maximum size of a request body, in bytes. A larger body gets 413.");
+
     public static final Choice RESTAPI_SERVER_TOKENS =
             new Choice(
                     "restapi.server_tokens",
