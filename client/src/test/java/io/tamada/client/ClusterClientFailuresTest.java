@@ -152,7 +152,9 @@ class ClusterClientFailuresTest {
     @Test
     void aRefusalNamesTheParameters() {
         try (ClusterClient client = open("up")) {
-            assertThat(client.demoteCluster(new StandbySource(null, null, null, null)).message())
+            assertThat(
+                            client.demoteCluster(new StandbySource(null, null, null, null, null))
+                                    .message())
                     .isEqualTo("At least host, port or restoreCommand should be specified");
         }
     }

@@ -4,7 +4,6 @@ import static io.tamada.configuration.AgentSettings.LISTING;
 import static io.tamada.configuration.AgentSettings.MAPPING;
 import static io.tamada.configuration.AgentSettings.OPTIONAL_TEXT;
 import static io.tamada.configuration.AgentSettings.choice;
-import static io.tamada.configuration.AgentSettings.number;
 import static io.tamada.configuration.AgentSettings.seconds;
 import static io.tamada.configuration.Setting.dynamic;
 
@@ -52,8 +51,12 @@ final class DynamicSettings {
                             "Host of the remote primary, or a comma-separated list of hosts."),
                     dynamic(
                             "standby_cluster.port",
-                            number(1, 65_535),
-                            "Port of the remote primary."),
+                            new ValueType.Ports(),
+                            "Port of the remote primary, or a comma-separated list with one port for each host."),
+                    dynamic(
+                            "standby_cluster.application_name",
+                            OPTIONAL_TEXT,
+                            "The `application_name` with which the standby leader streams from the remote primary. Default: its member name."),
                     dynamic(
                             "standby_cluster.primary_slot_name",
                             OPTIONAL_TEXT,

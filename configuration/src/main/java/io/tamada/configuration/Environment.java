@@ -217,6 +217,7 @@ public final class Environment {
                     ValueType.FilePath _,
                     ValueType.Amount _,
                     ValueType.Choice _,
+                    ValueType.Ports _,
                     ValueType.Address _ ->
                     text;
         };

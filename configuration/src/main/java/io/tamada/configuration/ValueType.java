@@ -182,6 +182,22 @@ public sealed interface ValueType {
         }
     }
 
+    /// A port, or several that are separated by commas.
+    record Ports() implements ValueType {
+        @Override
+        public boolean accepts(Object value) {
+            Amount port = new Amount(Amount.Unit.NONE, 1, 65_535);
+            return value instanceof String text
+                    ? Stream.of(text.split(",", -1)).map(String::strip).allMatch(port::accepts)
+                    : port.accepts(value);
+        }
+
+        @Override
+        public String allowed() {
+            return "a port from 1 to 65535, or several separated by commas";
+        }
+    }
+
     /// A list of scalars. A single scalar is a list of one element, and a string is split at
     /// commas.
     record Listing() implements ValueType {

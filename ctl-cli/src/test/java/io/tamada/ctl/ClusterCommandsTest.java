@@ -468,13 +468,26 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void demoteClusterStoresTheApplicationName() {
+        String member = "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"standby_leader\"}";
+        bench.members.answer("PATCH /config", 200, "{}");
+        bench.members.effect("PATCH /config", () -> bench.key("members/pg0", member));
+
+        assertThat(bench.run("demote-cluster --host dc1 --application-name dc2 --force").code())
+                .isZero();
+        assertThat(bench.members.requests())
+                .containsExactly(
+                        "PATCH /config {\"standby_cluster\": {\"host\": \"dc1\", \"application_name\": \"dc2\"}}");
+    }
+
+    @Test
     void theClientDemotesAndPromotesACluster() {
         String member = "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"%s\"}";
 
         try (ClusterClient client = bench.client()) {
             assertThat(client.promoteCluster().message()).contains("already in the required state");
             assertThat(
-                            client.demoteCluster(new StandbySource(null, null, "slot", null))
+                            client.demoteCluster(new StandbySource(null, null, "slot", null, null))
                                     .isSuccess())
                     .isFalse();
             assertThat(bench.members.requests()).isEmpty();

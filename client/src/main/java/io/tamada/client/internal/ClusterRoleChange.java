@@ -52,6 +52,7 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
         put(section, "port", source.port());
         put(section, "primary_slot_name", source.primarySlotName());
         put(section, "restore_command", source.restoreCommand());
+        put(section, "application_name", source.applicationName());
         return section;
     }
 

@@ -39,6 +39,13 @@ final class DemoteClusterCommand extends CtlCommand {
             description = "Replication slot on the remote primary.")
     private @Nullable String slot;
 
+    @Option(
+            names = "--application-name",
+            paramLabel = "NAME",
+            description =
+                    "Name under which the standby leader streams from the remote primary. Default: its member name.")
+    private @Nullable String applicationName;
+
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
@@ -48,7 +55,7 @@ final class DemoteClusterCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        StandbySource source = new StandbySource(host, port, slot, restoreCommand);
+        StandbySource source = new StandbySource(host, port, slot, restoreCommand, applicationName);
         return ClusterRoleDialogue.run(ctl, cluster, source, force);
     }
 }

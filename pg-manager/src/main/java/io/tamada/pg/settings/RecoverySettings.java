@@ -14,6 +14,7 @@ import io.tamada.pg.sql.ServerAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -269,10 +270,9 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
                             ? null
                             : new ServerAddress(
                                     source.host(),
-                                    Integer.toString(
-                                            source.port() == null
-                                                    ? ServerAddress.DEFAULT_PORT
-                                                    : source.port()));
+                                    Objects.requireNonNullElse(
+                                            source.ports(),
+                                            Integer.toString(ServerAddress.DEFAULT_PORT)));
         };
     }
 
@@ -285,6 +285,14 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         };
     }
 
+    private static String applicationName(ServerSettings settings, Upstream upstream) {
+        String fixed =
+                upstream instanceof Upstream.Remote(StandbyCluster source)
+                        ? source.applicationName()
+                        : null;
+        return fixed == null ? settings.name.value() : fixed;
+    }
+
     private static String conninfo(
             ServerSettings settings,
             PgVersion version,
@@ -295,7 +303,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         // The defaults would override the environment, which a server started by hand also lacks.
         LibpqEnvironment.ofProcess().complete(settings.replication.tls()).forEach(info::put);
         info.withKeepalives()
-                .put("application_name", settings.name.value())
+                .put("application_name", applicationName(settings, upstream))
                 .putIfAbsent("sslmode", "prefer")
                 .putIfAbsent("gssencmode", "prefer")
                 .putIfAbsent("channel_binding", "prefer")

@@ -95,6 +95,9 @@ public record ServerAddress(String host, String port) {
 
     /// Formats the address for a URL, with brackets around an IPv6 address.
     public String urlForm() {
+        if (port.contains(",")) {
+            return String.join(",", each().stream().map(ServerAddress::urlForm).toList());
+        }
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 

@@ -15,6 +15,7 @@ import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.PgVersion;
 import java.io.IOException;
 import java.io.InputStream;
@@ -297,6 +298,47 @@ class ConfigFilesTest {
                 .doesNotContain("sslnegotiation");
         assertThat(recovery.parameters()).containsEntry("primary_slot_name", "slot_x");
         assertThat(recovery.passfile().lines()).hasSize(2);
+    }
+
+    @Test
+    void eachHostOfARemoteSourceHasItsOwnPort() {
+        RecoverySettings recovery = standbyLeader(Map.of("host", "a,b", "port", "5555, 5556"));
+
+        assertThat(recovery.parameters().get("primary_conninfo"))
+                .contains("host=a,b port=5555,5556 ");
+        assertThat(recovery.passfile().lines())
+                .satisfiesExactly(
+                        first -> assertThat(first).startsWith("a:5555:"),
+                        second -> assertThat(second).startsWith("b:5556:"));
+    }
+
+    @Test
+    void onlyTheStreamFromTheRemoteSourceGetsTheFixedApplicationName() {
+        Map<String, Object> source = Map.of("host", "a", "application_name", "second site");
+        ServerSettings settings = settings(Map.of());
+        Upstream leader = new Upstream.Member(MemberName.of("other"), "postgres://b:5432/postgres");
+        RecoverySettings follower =
+                RecoverySettings.standby(settings, standbyCluster(source), PG15, leader, false);
+
+        assertThat(applicationName(standbyLeader(source))).isEqualTo("second site");
+        assertThat(applicationName(follower)).isEqualTo(settings.name.value());
+        assertThat(applicationName(standbyLeader(Map.of("host", "a", "application_name", ""))))
+                .isEqualTo(settings.name.value());
+    }
+
+    private static ClusterSettings standbyCluster(Map<String, Object> source) {
+        return ClusterSettings.of(ConfigDocument.of(Map.of("standby_cluster", source)));
+    }
+
+    private RecoverySettings standbyLeader(Map<String, Object> source) {
+        ClusterSettings cluster = standbyCluster(source);
+        Upstream remote = new Upstream.Remote(Objects.requireNonNull(cluster.standbyCluster()));
+        return RecoverySettings.standby(settings(Map.of()), cluster, PG15, remote, true);
+    }
+
+    private static String applicationName(RecoverySettings recovery) {
+        String conninfo = recovery.parameters().getOrDefault("primary_conninfo", "");
+        return ConnInfo.parse(conninfo).getOrDefault("application_name", "");
     }
 
     @Test
