@@ -44,7 +44,6 @@ final class IdleSlots {
     /// needs is dropped, except in a pause.
     static Owner owner(String name, SlotFacts slot, ClusterSettings cluster, SlotRecord record) {
         if (!cluster.useSlots()
-                || SlotNames.isTransient(name)
                 || cluster.permanentSlots().containsKey(name)
                 || cluster.ignoreSlots().stream()
                         .anyMatch(ignored -> ignored.matches(name, slot))) {
@@ -91,7 +90,10 @@ final class IdleSlots {
                             return;
                         }
 
-                        Owner owner = owners.apply(name, slot);
+                        Owner owner =
+                                isCopying(name, primary.server())
+                                        ? Owner.USER
+                                        : owners.apply(name, slot);
                         if (owner == Owner.UNKNOWN) {
                             found.add(problem(name, "is not in the configuration"));
                         } else if (owner == Owner.USER
@@ -104,6 +106,13 @@ final class IdleSlots {
         }
         idle = next;
         problems = List.copyOf(found);
+    }
+
+    /// The slot of a table copy or a shard move is inactive during the copy. Its consumer then has
+    /// a replication connection that does not stream yet.
+    private static boolean isCopying(String slot, LocalPostgres.Server server) {
+        return SlotNames.isTransient(slot)
+                && server.senders().stream().anyMatch(sender -> sender.state().equals("startup"));
     }
 
     private static Problem problem(String slot, String why) {
