@@ -39,6 +39,7 @@ public record AlarmCode(String id, Severity severity) {
     public static final AlarmCode CALLBACK_FAILED = warning("callback_failed");
 
     public static final AlarmCode COMMITS_BLOCKED = critical("commits_blocked");
+    public static final AlarmCode REPLICATION_SLOTS_DIFFER = warning("replication_slots_differ");
     public static final AlarmCode SLOT_RETAINS_WAL = warning("slot_retains_wal");
     public static final AlarmCode MEMBER_SLOT_DROPPED = warning("member_slot_dropped");
     public static final AlarmCode STANDBY_REFUSES_QUERIES = warning("standby_refuses_queries");

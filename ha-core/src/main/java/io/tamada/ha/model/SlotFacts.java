@@ -14,9 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// @param failover whether PostgreSQL (17 and later) synchronizes the slot to standbys, as far as
 ///   this server's `sync_replication_slots` shows
 /// @param synced whether the slot is a copy synchronized by PostgreSQL (17 and later)
-/// @param lost whether the WAL that the slot needs has been removed
+/// @param lost whether the slot is invalidated, and so retains nothing
 /// @param unproven whether the slot is a standby's copy of a logical slot whose source may have
 ///   removed required catalog rows; it could fail after a promotion
+/// @param expiring whether the slot has been inactive for a good part of
+///   `idle_replication_slot_timeout` (PostgreSQL 18 and later)
 public record SlotFacts(
         boolean logical,
         boolean active,
@@ -27,7 +29,25 @@ public record SlotFacts(
         boolean failover,
         boolean synced,
         boolean lost,
-        boolean unproven) {
+        boolean unproven,
+        boolean expiring) {
+
+    /// Creates the facts of a slot that is not expiring.
+    public SlotFacts(
+            boolean logical,
+            boolean active,
+            @Nullable Lsn position,
+            @Nullable String database,
+            @Nullable String plugin,
+            boolean xmin,
+            boolean failover,
+            boolean synced,
+            boolean lost,
+            boolean unproven) {
+        this(
+                logical, active, position, database, plugin, xmin, failover, synced, lost, unproven,
+                false);
+    }
 
     /// Whether the slot remains from when this standby was a primary. PostgreSQL synchronizes its
     /// own copy only after this one is dropped.
@@ -37,7 +57,8 @@ public record SlotFacts(
 
     public SlotFacts withUnproven(boolean value) {
         return new SlotFacts(
-                logical, active, position, database, plugin, xmin, failover, synced, lost, value);
+                logical, active, position, database, plugin, xmin, failover, synced, lost, value,
+                expiring);
     }
 
     public static SlotFacts physical(boolean active, @Nullable Lsn position) {

@@ -25,6 +25,7 @@ public final class PostgresFacts {
     private final @Nullable List<String> slotsAhead;
     private final List<String> outdatedSlots;
     private final boolean recoveryConflict;
+    private final boolean delaysReplay;
     private final @Nullable HostFault hostFault;
     private final boolean copied;
     private final @Nullable Upstream lastUpstream;
@@ -46,6 +47,7 @@ public final class PostgresFacts {
         slotsAhead = b.slotsAhead;
         outdatedSlots = b.outdatedSlots;
         recoveryConflict = b.recoveryConflict;
+        delaysReplay = b.delaysReplay;
         hostFault = b.hostFault;
         copied = b.copied;
         lastUpstream = b.lastUpstream;
@@ -76,6 +78,7 @@ public final class PostgresFacts {
                 .outdatedSlots(outdatedSlots)
                 .hostFault(hostFault)
                 .recoveryConflict(recoveryConflict)
+                .delaysReplay(delaysReplay)
                 .copied(copied)
                 .lastUpstream(lastUpstream)
                 .redo(redo)
@@ -149,6 +152,12 @@ public final class PostgresFacts {
         return recoveryConflict;
     }
 
+    /// Whether the server has a `recovery_min_apply_delay`. The agent does not end a pause of such
+    /// a standby's replay.
+    public boolean delaysReplay() {
+        return delaysReplay;
+    }
+
     /// Whether the data was cloned or restored from a backup since the last
     /// [PostgresControl#caughtUp]. It may then lack WAL that this member has confirmed. The fact
     /// must survive a restart of the agent and of the host.
@@ -208,6 +217,7 @@ public final class PostgresFacts {
                 slotsAhead,
                 outdatedSlots,
                 recoveryConflict,
+                delaysReplay,
                 hostFault,
                 copied,
                 lastUpstream,
@@ -246,6 +256,7 @@ public final class PostgresFacts {
         private @Nullable List<String> slotsAhead;
         private List<String> outdatedSlots = List.of();
         private boolean recoveryConflict;
+        private boolean delaysReplay;
         private @Nullable HostFault hostFault;
         private boolean copied;
         private @Nullable Upstream lastUpstream;
@@ -320,6 +331,11 @@ public final class PostgresFacts {
 
         public Builder lastUpstream(@Nullable Upstream value) {
             lastUpstream = value;
+            return this;
+        }
+
+        public Builder delaysReplay(boolean value) {
+            delaysReplay = value;
             return this;
         }
 

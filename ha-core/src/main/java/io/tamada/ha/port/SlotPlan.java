@@ -2,6 +2,7 @@ package io.tamada.ha.port;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.SlotFacts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,15 @@ public record SlotPlan(
     ///   that has a position is never created from scratch
     /// @param expectedActive whether a consumer should be connected, which advances the slot
     public record Wanted(
-            SlotDefinition definition, @Nullable Lsn position, boolean expectedActive) {}
+            SlotDefinition definition, @Nullable Lsn position, boolean expectedActive) {
+
+        /// Whether the slot must be advanced, if only to its own position, so that PostgreSQL does
+        /// not invalidate it as idle. That applies to a slot that stands in for one on another
+        /// server, while that one is valid.
+        public boolean mustRenew(SlotFacts slot) {
+            return slot.expiring() && !expectedActive && position != null && !position.isZero();
+        }
+    }
 
     public SlotPlan {
         wanted = Map.copyOf(wanted);

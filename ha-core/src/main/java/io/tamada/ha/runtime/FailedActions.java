@@ -33,7 +33,7 @@ final class FailedActions {
         slots =
                 new Reconciler(
                         time,
-                        AlarmCode.warning("replication_slots_differ"),
+                        AlarmCode.REPLICATION_SLOTS_DIFFER,
                         GRACE,
                         "fix the cause; to make room, drop unused slots or increase max_replication_slots and restart");
         orders =

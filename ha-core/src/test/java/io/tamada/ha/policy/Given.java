@@ -697,7 +697,7 @@ final class Given {
 
     Observation observation() {
         ClusterSettings settings = ClusterSettings.of(ConfigDocument.of(config));
-        assertThat(settings.problems()).isEmpty();
+        assertThat(settings.problems()).hasSize(invalidSettings);
         ConfigDocument document = ConfigDocument.of(config);
         if (view.config() == null && !configMissing) {
             view = view.toBuilder().config(new Versioned<>(document, Revision.of(1))).build();
@@ -728,6 +728,7 @@ final class Given {
                         .asynchronousDefaults(asynchronousDefaults)
                         .slotsAhead(slotsAhead)
                         .recoveryConflict(recoveryConflict)
+                        .delaysReplay(delaysReplay)
                         .hostFault(hostFault)
                         .copied(copied)
                         .walGap(walGap)
@@ -754,6 +755,8 @@ final class Given {
     boolean asynchronousDefaults;
     @Nullable List<String> slotsAhead;
     boolean recoveryConflict;
+    boolean delaysReplay;
+    int invalidSettings;
     Duration watchdogMargin = Duration.ZERO;
     boolean copied;
     boolean walGap;

@@ -91,7 +91,7 @@ public enum Action {
     DROP_SLOT(
             InPause.WITHHELD,
             "drop a replication slot",
-            "it is not required, is invalidated, differs from its definition or its original, or belongs to an absent member while disk space or slots run out"),
+            "it is not required, is physical but defined as logical, is an invalidated or outdated copy, or belongs to an absent member while disk space or slots run out"),
     DROP_STUCK_SLOT(
             InPause.ALLOWED,
             "drop a replication slot that cannot be advanced",
@@ -100,6 +100,10 @@ public enum Action {
             InPause.WITHHELD,
             "end a WAL sender",
             "it holds the slot of an absent member, whose WAL is about to fill the disk"),
+    END_INVALID_SLOT_SENDER(
+            InPause.ALLOWED,
+            "end the WAL sender of an invalidated slot",
+            "the slot retains no WAL and can hold up logical consumers, so a new one replaces it"),
     CANCEL_COMMIT_WAITS(
             InPause.ALLOWED,
             "cancel the synchronous waits of sessions",

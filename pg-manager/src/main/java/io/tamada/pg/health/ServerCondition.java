@@ -8,6 +8,7 @@ import io.tamada.pg.settings.RunningValue;
 import io.tamada.pg.sql.OldNames;
 import io.tamada.pg.sql.RequiredStandbys;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.sql.SqlProbe;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -210,8 +211,10 @@ enum ServerCondition {
                              WHERE CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END
                                    - restart_lsn > bytes
                                       AND restart_lsn < (SELECT redo_lsn::pg_lsn FROM pg_control_checkpoint())
+                               AND NOT %s
                              ORDER BY 1\
-                            """));
+                            """
+                                    .formatted(SqlProbe.invalidated(version))));
         }
     },
 
@@ -263,10 +266,10 @@ enum ServerCondition {
                             """
                             SELECT 'logical decoding of the failover slots waits for slot ' || listed || ' in synchronized_standby_slots, which '
                               || CASE WHEN s.slot_name IS NULL THEN 'does not exist' WHEN s.slot_type <> 'physical' THEN 'is not physical'
-                                 WHEN s.wal_status = 'lost' THEN 'is invalidated' ELSE 'has no connected standby' END
+                                 WHEN s.invalidation_reason IS NOT NULL THEN 'is invalidated' ELSE 'has no connected standby' END
                             FROM regexp_split_to_table(lower(current_setting('synchronized_standby_slots')), '[\\s,"]+') listed
                             LEFT JOIN pg_replication_slots s ON s.slot_name = listed
-                            WHERE listed <> '' AND NOT coalesce(s.active AND s.slot_type = 'physical', false)
+                            WHERE listed <> '' AND NOT coalesce(s.active AND s.slot_type = 'physical' AND s.invalidation_reason IS NULL, false)
                               AND NOT pg_is_in_recovery() AND EXISTS (SELECT FROM pg_replication_slots WHERE failover)\
                             """);
         }

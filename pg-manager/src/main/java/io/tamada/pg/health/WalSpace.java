@@ -80,9 +80,12 @@ final class WalSpace {
         String query =
                 """
                 SELECT pg_size_bytes(current_setting('max_wal_size')) AS max_wal, pg_size_bytes(current_setting('wal_segment_size')) AS segment,
-                  %s AS keep, (SELECT restart_lsn FROM pg_replication_slots WHERE slot_type = 'logical'%s ORDER BY 1 LIMIT 1)::text AS slot\
+                  %s AS keep, (SELECT restart_lsn FROM pg_replication_slots WHERE (slot_type = 'logical'%s) AND NOT %s ORDER BY 1 LIMIT 1)::text AS slot\
                 """
-                        .formatted(keep, version >= 100_000 ? " OR temporary" : "");
+                        .formatted(
+                                keep,
+                                version >= 100_000 ? " OR temporary" : "",
+                                SqlProbe.invalidated(version));
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
             row.next();

@@ -31,8 +31,9 @@ final class ConsumerWatch {
     /// Also how far a standby may lag.
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+    /// Consumers wait for an invalidated slot forever. They wait only in PostgreSQL 17 and later.
     private static final String FLUSHED =
-            "SELECT slot_name::text, restart_lsn::text FROM pg_replication_slots WHERE active AND restart_lsn IS NOT NULL";
+            "SELECT slot_name::text, restart_lsn::text FROM pg_replication_slots WHERE active AND restart_lsn IS NOT NULL AND invalidation_reason IS NULL";
 
     private final TimeSource time;
     private final KeptSession sql;

@@ -75,7 +75,7 @@ final class CopyAdvancer {
         try {
             Sql.execute(
                     there,
-                    "SELECT pg_replication_slot_advance(slot_name, %2$s) FROM pg_replication_slots WHERE slot_name = %1$s AND confirmed_flush_lsn < %2$s AND pg_is_in_recovery()"
+                    "SELECT pg_replication_slot_advance(slot_name, %2$s) FROM pg_replication_slots WHERE slot_name = %1$s AND confirmed_flush_lsn <= %2$s AND pg_is_in_recovery()"
                             .formatted(name, position));
             failures.remove(copy.slot());
         } catch (SQLException e) {

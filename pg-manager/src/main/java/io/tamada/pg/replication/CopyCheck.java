@@ -42,11 +42,9 @@ final class CopyCheck {
 
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(30);
 
-    private static final String RETAINED =
-            "SELECT slot_name::text, slot_type = 'logical', catalog_xmin::text FROM pg_replication_slots WHERE catalog_xmin IS NOT NULL";
-
     /// An invalidated slot still shows its `catalog_xmin`, but retains nothing.
-    private static final String VALID = " AND wal_status IS DISTINCT FROM 'lost'";
+    private static final String RETAINED =
+            "SELECT slot_name::text, slot_type = 'logical', catalog_xmin::text FROM pg_replication_slots WHERE catalog_xmin IS NOT NULL AND NOT ";
 
     private static final String OF_LOGICAL_SLOTS =
             "SELECT slot_name::text, (%s)::text FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary";
@@ -189,7 +187,7 @@ final class CopyCheck {
     }
 
     private String retained() {
-        return data.version().atLeast(130_000) ? RETAINED + VALID : RETAINED;
+        return RETAINED + SqlProbe.invalidated(data.version().number());
     }
 
     /// Fetches the snapshot of a copy that lacks it.
@@ -244,7 +242,7 @@ final class CopyCheck {
             leaders = ofLeadersSlots(primary, essential);
             leadersFailover = ofLeadersSlots(primary, failover);
             if (!leaders.isEmpty()
-                    && primary.rows(RETAINED).stream()
+                    && primary.rows(retained()).stream()
                             .noneMatch(row -> row.text(0).equals(feedback))) {
                 feedbackLapsed(leader);
             }

@@ -1,6 +1,7 @@
 package io.tamada.pg.replication;
 
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskResult;
@@ -20,6 +21,7 @@ import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.sql.SqlProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +53,7 @@ final class LogicalSlotCopy {
 
     private final TimeSource time;
     private final Supplier<ServerSettings> settings;
+    private final Supplier<Map<String, SlotDefinition>> definitions;
     private final DataDirectory data;
     private final ControlFile control;
     private final KeptSession sql;
@@ -65,6 +68,7 @@ final class LogicalSlotCopy {
     LogicalSlotCopy(
             TimeSource time,
             Supplier<ServerSettings> settings,
+            Supplier<Map<String, SlotDefinition>> definitions,
             DataDirectory data,
             ControlFile control,
             KeptSession sql,
@@ -72,6 +76,7 @@ final class LogicalSlotCopy {
             Actions actions) {
         this.time = time;
         this.settings = settings;
+        this.definitions = definitions;
         this.data = data;
         this.control = control;
         this.sql = sql;
@@ -152,16 +157,23 @@ final class LogicalSlotCopy {
         boolean carried = synchronizes && "on".equals(sql.one("SHOW sync_replication_slots"));
         String query =
                 """
-                SELECT slot_name, pg_read_binary_file('pg_replslot/' || slot_name || '/state'), plugin, %s
+                SELECT slot_name, pg_read_binary_file('pg_replslot/' || slot_name || '/state'), plugin, %s, database
                 FROM pg_replication_slots WHERE NOT pg_is_in_recovery() AND NOT temporary
-                    AND restart_lsn IS NOT NULL AND confirmed_flush_lsn IS NOT NULL AND slot_name IN (%s)\
+                    AND restart_lsn IS NOT NULL AND confirmed_flush_lsn IS NOT NULL AND NOT %s AND slot_name IN (%s)\
                 """
                         .formatted(
                                 synchronizes ? "failover, synced" : "false, false",
+                                SqlProbe.invalidated(data.version().number()),
                                 literals(names));
         Map<String, Slot> slots = new TreeMap<>();
         String why = "the leader has no usable slot of that name";
         for (RemoteSession.Row row : connection.rows(query)) {
+            if (definitions.get().get(row.text(0))
+                            instanceof SlotDefinition.Logical(String database, String plugin, _)
+                    && !(database.equals(row.text(5)) && plugin.equals(row.text(2)))) {
+                why = "the leader's slot has another database or plugin than its definition";
+                continue;
+            }
             if (carried && row.text(3).equals("t")) {
                 why =
                         "sync_replication_slots leaves it to PostgreSQL, which has not synchronized it; see the PostgreSQL log";

@@ -92,7 +92,16 @@ public final class Replication {
         this.configuration = configuration;
         record = new SlotRecordFile(data);
         slots = new ReplicationSlots(background, sql, logins, actions);
-        copies = new LogicalSlotCopy(time, settings, data, control, sql, logins, actions);
+        copies =
+                new LogicalSlotCopy(
+                        time,
+                        settings,
+                        () -> ordered.cluster().permanentSlots(),
+                        data,
+                        control,
+                        sql,
+                        logins,
+                        actions);
         check = new CopyCheck(background, settings, data, sql, logins, actions);
         source = new ReplicationSource(data, programs, role, configuration, callbacks);
         commits = new WaitingCommits(background, sql, checkpointer, actions, CommitRelease::pause);

@@ -10,6 +10,7 @@ import io.tamada.pg.action.Actions;
 import io.tamada.pg.action.Effects;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
+import io.tamada.pg.os.Wait;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.OldNames;
 import io.tamada.pg.sql.Sql;
@@ -19,6 +20,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +36,11 @@ final class ReplicationSlots {
     /// Temporary slots count too.
     private static final String FREE =
             "SELECT current_setting('max_replication_slots')::int - count(*) FROM pg_replication_slots";
+
+    /// A standby reconnects within some tens of milliseconds, and takes its slot again.
+    private static final Duration SENDER_POLL = Duration.ofMillis(2);
+
+    private static final Duration SENDER_EXIT = Duration.ofMillis(500);
 
     private final KeptSession sql;
     private final Logins logins;
@@ -59,7 +66,9 @@ final class ReplicationSlots {
                     "could not read the replication slots: " + Sql.problem(e));
         }
         Pass pass = new Pass(facts.version(), plan.failoverOption(), by);
-        SlotChanges.of(facts, plan).forEach(pass::take);
+        for (SlotStep step : SlotChanges.of(facts, plan)) {
+            pass.take(step);
+        }
         pass.problems.addAll(advancer.advance(pass.copies, by));
         return pass.problems.isEmpty()
                 ? OrderResult.DONE
@@ -113,7 +122,7 @@ final class ReplicationSlots {
             this.by = by;
         }
 
-        void take(SlotStep step) {
+        void take(SlotStep step) throws InterruptedException {
             try {
                 if (!notDropped.contains(step.slot())) {
                     perform(step);
@@ -121,7 +130,7 @@ final class ReplicationSlots {
             } catch (SQLException e) {
                 String verb =
                         switch (step) {
-                            case SlotStep.Drop _ -> "drop";
+                            case SlotStep.Drop _, SlotStep.DropInUse _ -> "drop";
                             case SlotStep.EndSender _ -> "end the WAL sender of";
                             case SlotStep.Create _ -> "create";
                             default -> "advance";
@@ -130,7 +139,7 @@ final class ReplicationSlots {
             }
         }
 
-        private void perform(SlotStep step) throws SQLException {
+        private void perform(SlotStep step) throws SQLException, InterruptedException {
             String name = Sql.literal(step.slot());
             switch (step) {
                 case SlotStep.Drop drop -> {
@@ -140,15 +149,19 @@ final class ReplicationSlots {
                         notDropped.remove(drop.slot());
                     }
                 }
+                case SlotStep.DropInUse(String slot) -> {
+                    notDropped.add(slot);
+                    if (by.hasPassed()) {
+                        return;
+                    }
+                    if (dropInUse(slot)) {
+                        notDropped.remove(slot);
+                    } else {
+                        problems.add(slot + " is invalidated, and is still in use");
+                    }
+                }
                 case SlotStep.EndSender(String slot) ->
-                        actions.perform(
-                                Action.END_SLOT_SENDER,
-                                "it holds slot %s: %s"
-                                        .formatted(slot, SlotStep.Reason.FILLS_DISK.text()),
-                                Effects.terminate(
-                                        sql::one,
-                                        "SELECT active_pid FROM pg_replication_slots WHERE slot_name = "
-                                                + name));
+                        endSender(Action.END_SLOT_SENDER, slot, SlotStep.Reason.FILLS_DISK);
                 case SlotStep.Create(_, SlotDefinition.Physical _) ->
                         sql.execute(
                                 "SELECT pg_create_physical_replication_slot(" + name + ", true)");
@@ -164,6 +177,28 @@ final class ReplicationSlots {
                 case SlotStep.AdvanceCopy copy -> copies.add(copy);
                 case SlotStep.Report(_, String problem) -> problems.add(problem);
             }
+        }
+
+        private void endSender(Action action, String slot, SlotStep.Reason reason)
+                throws SQLException {
+            actions.perform(
+                    action,
+                    "it holds slot %s: %s".formatted(slot, reason.text()),
+                    Effects.terminate(
+                            sql::one,
+                            "SELECT active_pid FROM pg_replication_slots WHERE slot_name = "
+                                    + Sql.literal(slot)));
+        }
+
+        /// @return false if the slot stays
+        private boolean dropInUse(String slot) throws SQLException, InterruptedException {
+            SlotStep.Drop step = new SlotStep.Drop(slot, SlotStep.Reason.INVALIDATED);
+            String invalidated = " AND " + SqlProbe.invalidated(version);
+            endSender(Action.END_INVALID_SLOT_SENDER, slot, step.reason());
+            return Wait.until(
+                    by.within(SENDER_EXIT),
+                    SENDER_POLL,
+                    () -> drop(actions, sql::one, step, invalidated));
         }
 
         /// PostgreSQL 17 and later synchronizes failover slots to standbys if configured to.

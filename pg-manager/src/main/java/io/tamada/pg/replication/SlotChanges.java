@@ -96,13 +96,19 @@ public final class SlotChanges {
         SlotPlan.Wanted wanted = plan.wanted().get(name);
         Reason reason = whyWrong(name, wanted, slot);
         if (reason == null) {
+            if (wanted != null && !isOfKind(wanted, slot) && !isIgnored(name, slot)) {
+                steps.add(new SlotStep.Report(name, "another logical slot has the name " + name));
+            }
             return;
         }
         if (!slot.active()) {
             drop(name, reason);
         } else if (reason == Reason.FILLS_DISK) {
             steps.add(new SlotStep.EndSender(name));
-        } else if (wanted != null && !isOfKind(wanted, slot)) {
+        } else if (reason == Reason.INVALIDATED) {
+            steps.add(new SlotStep.DropInUse(name));
+            remaining.remove(name);
+        } else if (reason == Reason.OTHER_DEFINITION) {
             steps.add(new SlotStep.Report(name, name + " is in use, but " + reason.text()));
         }
     }
@@ -125,14 +131,19 @@ public final class SlotChanges {
         if (wanted == null) {
             return plan.keepUnknown() ? null : Reason.NOT_REQUIRED;
         }
+        if (slot.logical()) {
+            // A consumer would not notice that its logical slot on the primary was recreated.
+            return slot.lost() && facts.standby() && !plan.keepUnknown()
+                    ? Reason.COPY_INVALIDATED
+                    : null;
+        }
         if (!isOfKind(wanted, slot)) {
             return Reason.OTHER_DEFINITION;
         }
-        // A consumer would not notice that its logical slot on the primary was recreated.
-        if (slot.lost() && !plan.keepUnknown() && (facts.standby() || !slot.logical())) {
+        if (slot.lost()) {
             return Reason.INVALIDATED;
         }
-        if (slot.logical() || wanted.expectedActive()) {
+        if (wanted.expectedActive()) {
             return null;
         }
         if (plan.cleanXmin() && slot.xmin()) {
@@ -224,8 +235,11 @@ public final class SlotChanges {
                 || !isOfKind(wanted, slot)) {
             return;
         }
-        Lsn target = wanted.position();
-        if (target == null || slot.position() == null || !target.isAfter(slot.position())) {
+        if (wanted.position() == null || slot.position() == null) {
+            return;
+        }
+        Lsn target = Lsn.max(wanted.position(), slot.position());
+        if (target.equals(slot.position()) && !wanted.mustRenew(slot)) {
             return;
         }
         if (wanted.definition() instanceof SlotDefinition.Logical logical) {

@@ -17,6 +17,10 @@ public sealed interface SlotStep {
     /// exited, so the next plan drops it.
     record EndSender(String slot) implements SlotStep {}
 
+    /// Ends the WAL sender of an invalidated physical slot, and drops the slot before its standby
+    /// has reconnected. If it stays, the later steps for it are left out.
+    record DropInUse(String slot) implements SlotStep {}
+
     /// Creates a slot that reserves WAL.
     record Create(String slot, SlotDefinition definition) implements SlotStep {}
 
@@ -38,12 +42,12 @@ public sealed interface SlotStep {
         NO_ROOM(
                 Action.DROP_SLOT,
                 "its member is absent, and max_replication_slots leaves no room for a slot that is needed now"),
-        INVALIDATED(Action.DROP_SLOT, "its required WAL has been removed"),
+        INVALIDATED(Action.DROP_STUCK_SLOT, "it is invalidated, and a new slot replaces it"),
+        COPY_INVALIDATED(Action.DROP_SLOT, "it is invalidated; the slot will be copied again"),
         OTHER_OPTIONS(
                 Action.DROP_SLOT,
                 "its options have changed on the leader; the slot will be copied again"),
-        OTHER_DEFINITION(
-                Action.DROP_SLOT, "its type, database or plugin differs from the configuration"),
+        OTHER_DEFINITION(Action.DROP_SLOT, "it is physical, and is now defined as logical"),
         HOLDS_BACK_VACUUM(Action.DROP_STUCK_SLOT, "it is unused and holds back vacuum"),
         RESERVES_NO_WAL(Action.DROP_STUCK_SLOT, "it reserves no WAL"),
         LEFT_BY_PRIMARY(

@@ -62,6 +62,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
     /// @param timeline of a primary; 0 on a standby
     /// @param controlTimeline of the latest checkpoint
     /// @param position flushed WAL of a primary; null on a standby
+    /// @param delaysReplay whether `recovery_min_apply_delay` is set; false before PostgreSQL 12
     /// @param standbySlots `synchronized_standby_slots`; empty before PostgreSQL 17
     /// @param synchronizesSlots `sync_replication_slots`
     /// @param outputPlugins `output_plugin_libraries`; null if the server lacks it, and before
@@ -83,6 +84,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             Lsn replayed,
             @Nullable Instant replayedAt,
             boolean replayPaused,
+            boolean delaysReplay,
             boolean recoveryConflict,
             boolean rewindable,
             String synchronousStandbyNames,
@@ -180,6 +182,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                 replayed,
                 replayedAt == null ? null : replayedAt.toInstant(),
                 r.getBoolean("paused"),
+                r.getBoolean("delays"),
                 r.getBoolean("conflict") && !r.getBoolean("paused"),
                 r.getBoolean("rewindable"),
                 text(r, "sync_names"),
@@ -232,7 +235,8 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                 r.getBoolean("failover"),
                 r.getBoolean("synced"),
                 r.getBoolean("lost"),
-                false);
+                false,
+                r.getBoolean("expiring"));
     }
 
     public static String text(ResultSet r, String column) throws SQLException {
@@ -276,7 +280,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             current_setting('synchronous_commit') AS sync_commit,
             NOT r.standby AND %s AS async_defaults, %s AS standby_slots,
             %s AS syncs_slots, %s AS plugins, %s AS plugin_defaults,
-            %s AS conninfo, %s AS archive,
+            %s AS conninfo, %s AS archive, %s AS delays,
             w.pid AS receiver_pid, %s AS receiver_status, w.received_tli,
             w.latest_end_lsn::text AS latest_end_lsn
         FROM (SELECT pg_is_in_recovery() AS standby) r
@@ -298,6 +302,9 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                         version >= 170_000 ? HAS_PLUGIN_DEFAULTS : "false",
                         conninfo,
                         archive,
+                        version >= 120_000
+                                ? "current_setting('recovery_min_apply_delay') <> '0'"
+                                : "false",
                         RECEIVER_STATUS);
     }
 
@@ -310,6 +317,11 @@ CASE WHEN (SELECT lower(wait_event) FROM pg_stat_get_activity(w.pid) WHERE w.pid
     IN ('libpqwalreceiverconnect', 'walreceiverupstreamcatchup') THEN 'connecting' ELSE w.status END\
 """;
 
+    /// The other three quarters are left for the next HA cycle, or for the consumer after a
+    /// promotion.
+    private static final String EXPIRING =
+            "inactive_since < now() - nullif(current_setting('idle_replication_slot_timeout'), '0')::interval / 4";
+
     private static final String SENDERS =
             """
             SELECT application_name, usename::text AS usename, host(client_addr) AS client, state, sync_state,
@@ -321,7 +333,7 @@ CASE WHEN (SELECT lower(wait_event) FROM pg_stat_get_activity(w.pid) WHERE w.pid
         return """
         SELECT slot_name::text, slot_type = 'logical' AS logical, active, database::text, plugin::text,
             coalesce(confirmed_flush_lsn, restart_lsn)::text AS position, xmin IS NOT NULL AS holds_xmin,
-            %s AS failover, %s AS failover_option, %s AS synced, %s AS lost
+            %s AS failover, %s AS failover_option, %s AS synced, %s AS lost, %s AS expiring
         FROM pg_replication_slots WHERE NOT temporary\
         """
                 .formatted(
@@ -330,6 +342,25 @@ CASE WHEN (SELECT lower(wait_event) FROM pg_stat_get_activity(w.pid) WHERE w.pid
                                 : "false",
                         version >= 170_000 ? "failover" : "false",
                         version >= 170_000 ? "synced" : "false",
-                        version >= 130_000 ? "coalesce(wal_status = 'lost', false)" : "false");
+                        invalidated(version),
+                        version >= 180_000 ? EXPIRING : "false");
+    }
+
+    /// Returns the condition under which a row of `pg_replication_slots` is an invalidated slot.
+    ///
+    /// PostgreSQL 16 and 17 let a standby stream through an invalidated physical slot, which then
+    /// retains nothing and shows as `unreserved`. In 16 it differs from a valid slot in that state
+    /// only by being within `max_slot_wal_keep_size`.
+    public static String invalidated(int version) {
+        if (version < 130_000) {
+            return "false";
+        }
+        String more =
+                version >= 170_000
+                        ? "invalidation_reason IS NOT NULL"
+                        : version >= 160_000
+                                ? "slot_type = 'physical' AND wal_status = 'unreserved' AND coalesce(safe_wal_size > 0, true)"
+                                : "false";
+        return "coalesce(wal_status = 'lost' OR %s, false)".formatted(more);
     }
 }

@@ -78,6 +78,27 @@ class LogicalSlotCopyTest extends ServerFixture {
                 .isEqualTo("100");
     }
 
+    @Test
+    void aSlotThatDiffersFromItsDefinitionIsNotCopied() {
+        standby.configure(
+                Map.of(
+                        "slots",
+                        Map.of(
+                                "events",
+                                Map.of("database", "postgers", "plugin", "test_decoding"))));
+        long postmaster = standby.postmasterPid();
+
+        assertThat(
+                        standby.run(
+                                new PostgresTask.CopyLogicalSlots(
+                                        leader.upstream(), Set.of("events"))))
+                .asString()
+                .contains("another database or plugin");
+
+        assertThat(slots()).doesNotContain("events");
+        assertThat(standby.postmasterPid()).isEqualTo(postmaster);
+    }
+
     /// PostgreSQL does not start with a slot's directory that lacks its state file.
     @Test
     void aSecondCopyReplacesTheFirstInOneStepAndIsInTheJournal() throws IOException {

@@ -42,7 +42,8 @@ class SlotChangesTest {
                 is.contains("failover"),
                 is.contains("synced"),
                 is.contains("lost"),
-                false);
+                false,
+                is.contains("expiring"));
     }
 
     private static SlotPlan.Wanted wanted(Set<String> is) {
@@ -82,13 +83,26 @@ class SlotChangesTest {
                     primary absent      | physical active             |                | EndSender
                     primary absent keep | physical active             |                |
                     primary absent      | physical                    | physical used  |
-                    primary             | logical other-plugin        | logical used   | OTHER_DEFINITION Create
+                    primary             | logical other-plugin        | logical used   | Report
+                    standby             | logical other-plugin        | logical ahead  | Report
+                    primary             | logical                     | physical used  | Report
+                    primary             | physical                    | logical used   | OTHER_DEFINITION Create
+                    primary             | physical active             | logical used   | Report
                     primary             | logical other-plugin active | logical used   | Report
-                    primary             | logical failover            | physical ahead |
+                    primary             | logical failover            | physical ahead | Report
                     primary             | physical lost               | physical used  | INVALIDATED Create
-                    primary keep        | physical lost               | physical used  |
+                    primary keep        | physical lost               | physical used  | INVALIDATED Create
+                    primary             | physical lost active        | physical used  | DropInUse Create
+                    primary keep        | physical lost active        | physical used  | DropInUse Create
+                    primary ignored     | physical lost active        | physical used  |
                     primary             | logical lost                | logical same   |
-                    standby             | logical lost                | logical ahead  | INVALIDATED
+                    standby             | logical lost                | logical ahead  | COPY_INVALIDATED
+                    standby keep        | logical lost                | logical same   |
+                    standby             | logical expiring            | logical same   | AdvanceCopy
+                    standby             | logical expiring            | logical zero   |
+                    standby             | physical expiring           | physical same  | Advance
+                    standby             | physical expiring           | physical       |
+                    primary             | physical expiring           | physical same used |
                     standby             | physical xmin               | physical ahead | HOLDS_BACK_VACUUM Create
                     standby leaderless  | physical xmin               | physical ahead |
                     primary             | physical xmin               | physical used  |
@@ -176,6 +190,7 @@ class SlotChangesTest {
         assertThat(Reason.values())
                 .filteredOn(reason -> reason.action().inPause() == Action.InPause.ALLOWED)
                 .containsExactlyInAnyOrder(
+                        Reason.INVALIDATED,
                         Reason.HOLDS_BACK_VACUUM,
                         Reason.RESERVES_NO_WAL,
                         Reason.LEFT_BY_PRIMARY,

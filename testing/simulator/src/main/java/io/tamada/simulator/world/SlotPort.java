@@ -109,6 +109,10 @@ final class SlotPort {
             case SlotStep.Drop drop -> {
                 return drop(drop);
             }
+            case SlotStep.DropInUse(String name) -> {
+                actions.perform(Action.END_INVALID_SLOT_SENDER, name, () -> slots.endSenders(name));
+                return drop(new SlotStep.Drop(name, SlotStep.Reason.INVALIDATED));
+            }
             case SlotStep.EndSender(String name) ->
                     actions.perform(Action.END_SLOT_SENDER, name, () -> slots.endSenders(name));
             case SlotStep.Create(String name, SlotDefinition definition) -> {

@@ -19,6 +19,7 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.questions.SiteHandover;
 import io.tamada.ha.policy.questions.election.Origins;
 import io.tamada.ha.policy.questions.election.Timelines;
+import io.tamada.ha.policy.questions.slots.EditedSlots;
 import io.tamada.ha.policy.questions.slots.ForeignSlots;
 import io.tamada.ha.policy.questions.slots.LostSlots;
 import io.tamada.ha.policy.questions.slots.MemberWal;
@@ -75,6 +76,7 @@ public final class Problems {
                         SiteHandover.problem(seen),
                         StartAttempts.problem(seen, memory.start().attempts()),
                         LostSlots.problem(seen),
+                        EditedSlots.problem(seen),
                         MemberWal.problem(seen),
                         ForeignSlots.problem(seen),
                         ForeignSlots.leftovers(seen),

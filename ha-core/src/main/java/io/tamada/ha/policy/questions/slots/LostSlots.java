@@ -16,7 +16,6 @@ import io.tamada.ha.port.SlotRecord;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Handles permanent logical slots that have lost their position, because they were invalidated or
@@ -41,8 +40,7 @@ public final class LostSlots {
                 || !seen.settings().useSlots()) {
             return kept;
         }
-        seen.settings()
-                .permanentSlots()
+        EditedSlots.inForce(seen)
                 .forEach((name, definition) -> {
                     SlotFacts local = server.slots().get(name);
                     boolean lost =
@@ -66,7 +64,7 @@ public final class LostSlots {
     }
 
     private static boolean mayRecreate(ClusterSettings settings, String name) {
-        return Stream.of("slots", "permanent_slots", "permanent_replication_slots")
+        return EditedSlots.KEYS.stream()
                 .anyMatch(key ->
                         Values.bool(settings.document().at(key, name, OPTION)).orElse(false));
     }
@@ -77,9 +75,7 @@ public final class LostSlots {
             ClusterView view,
             LocalPostgres.Server server,
             Map<String, Lsn> positions) {
-        k.seen()
-                .settings()
-                .permanentSlots()
+        EditedSlots.inForce(k.seen())
                 .forEach((name, definition) -> {
                     SlotFacts local = server.slots().get(name);
                     boolean known = local != null || hasExisted(k.seen(), view, name);

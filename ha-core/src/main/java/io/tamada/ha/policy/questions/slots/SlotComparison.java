@@ -45,7 +45,7 @@ public final class SlotComparison {
         return wanted.expectedActive()
                 || facts.active()
                 || facts.synced()
-                || !isBehind(facts.position(), wanted.position());
+                || !(isBehind(facts.position(), wanted.position()) || wanted.mustRenew(facts));
     }
 
     public static boolean isOfKind(SlotDefinition wanted, SlotFacts facts) {

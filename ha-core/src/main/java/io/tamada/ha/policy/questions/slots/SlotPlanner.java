@@ -133,7 +133,7 @@ public record SlotPlanner(Knowledge k, ClusterView view) {
         boolean physicalOnly = k.standbyCluster() || (!leads && !chainToPrimary());
         String own = SlotNames.of(k.me());
         String kind = k.standbyCluster() ? "standby" : "primary";
-        for (var entry : k.seen().settings().permanentSlots().entrySet()) {
+        for (var entry : EditedSlots.inForce(k.seen()).entrySet()) {
             String name = entry.getKey();
             SlotDefinition slot = entry.getValue();
             boolean logical =

@@ -12,6 +12,7 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.questions.slots.SlotComparison;
 import io.tamada.ha.policy.questions.slots.SlotPlanner;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.rules.DecisionContext;
@@ -47,6 +48,11 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         Set<String> missing = missing();
         if (missing.isEmpty() || !d.permits(Rule.COPY_LOGICAL_SLOTS)) {
             return null;
+        }
+        if (standby.replayPaused() && d.seen.facts().delaysReplay()) {
+            return d.pass(
+                    "logical slots %s are missing; a restart would end the pause of replay"
+                            .formatted(missing));
         }
         SlotCopy attempt = attempt(missing, standby.server().postmasterStart());
         SlotCopy last = d.memory.standby.slotCopy();
@@ -148,14 +154,20 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         for (Map.Entry<String, SlotPlan.Wanted> e :
                 new SlotPlanner(d, view).plan().wanted().entrySet()) {
             SlotFacts here = standby.server().slots().get(e.getKey());
-            boolean usable =
-                    here != null
-                            && !here.lost()
-                            && !d.seen.facts().outdatedSlots().contains(e.getKey());
-            if (e.getValue().definition() instanceof SlotDefinition.Logical
-                    && e.getValue().position() != null
-                    && !Lsn.ZERO.equals(e.getValue().position())
-                    && !usable) {
+            Lsn position = e.getValue().position();
+            if (!(d.seen.settings().permanentSlots().get(e.getKey())
+                            instanceof SlotDefinition.Logical declared)
+                    || !(e.getValue().definition() instanceof SlotDefinition.Logical)
+                    || position == null
+                    || position.isZero()) {
+                continue;
+            }
+            // A copy that differs from the definition is replaced only if the leader's slot does
+            // not.
+            if (here == null
+                    || here.lost()
+                    || !SlotComparison.isOfKind(declared, here)
+                    || d.seen.facts().outdatedSlots().contains(e.getKey())) {
                 names.add(e.getKey());
             }
         }
