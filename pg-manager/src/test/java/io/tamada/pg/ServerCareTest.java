@@ -168,12 +168,14 @@ class ServerCareTest extends ServerFixture {
         two.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
 
         assertThat(two.look()).matches(s -> s instanceof Standby b && b.isReplayingOwn());
+        assertThat(two.manager.facts().delaysReplay()).isTrue();
 
         two.sql("ALTER SYSTEM SET recovery_min_apply_delay = 0");
         two.sql("SELECT pg_reload_conf()");
         LocalPostgres ready =
                 two.await("the end", s -> s instanceof Standby b && !b.isReplayingOwn());
         assertThat(((Standby) ready).position()).isGreaterThanOrEqualTo(written);
+        assertThat(two.manager.facts().delaysReplay()).isFalse();
     }
 
     @Test

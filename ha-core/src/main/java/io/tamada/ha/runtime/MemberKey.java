@@ -108,6 +108,8 @@ final class MemberKey {
             own.progress(
                     (seen.upgrade().suspendsFailover() ? "major upgrade: " : "")
                             + now.taskDetail());
+        } else if (now.postgres() instanceof LocalPostgres.Standby s && s.replayPaused()) {
+            own.progress("WAL replay is paused; pg_wal_replay_resume() resumes it");
         }
         return own.build();
     }

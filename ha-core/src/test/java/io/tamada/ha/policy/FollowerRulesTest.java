@@ -238,6 +238,34 @@ class FollowerRulesTest {
         given().paused().postgres(replayPaused()).turn().goes(Rule.FOLLOWS);
     }
 
+    @Test
+    void the_paused_replay_of_a_delayed_standby_stays_paused() {
+        Given delayed = given().postgres(replayPaused());
+        delayed.delaysReplay = true;
+
+        delayed.turn().goes(Rule.FOLLOWS);
+    }
+
+    @Test
+    void a_delayed_standby_is_not_restarted_for_a_slot_while_its_replay_is_paused() {
+        Given delayed =
+                given().postgres(replayPaused())
+                        .without("c")
+                        .config("postgresql", Map.of("use_slots", true))
+                        .config(
+                                "slots",
+                                Map.of("feed", Map.of("database", "shop", "plugin", "pgoutput")))
+                        .store(v ->
+                                v.status(
+                                        new ClusterStatus(
+                                                Lsn.of(1000),
+                                                Map.of("feed", Lsn.of(500)),
+                                                Set.of())));
+        delayed.delaysReplay = true;
+
+        delayed.turn().never(Rule.COPY_LOGICAL_SLOTS);
+    }
+
     private static LocalPostgres replayPaused() {
         LocalPostgres.Standby s = streaming(1, 1000, upstreamOf("b"));
         return new LocalPostgres.Standby(

@@ -130,6 +130,7 @@ public final class Probes {
                 .asynchronousDefaults(answers.hasAsynchronousDefaults())
                 .slotsAhead(answers.slotsAhead())
                 .recoveryConflict(answers.hasRecoveryConflict())
+                .delaysReplay(answers.delaysReplay())
                 .redo(redo)
                 .walGap(walGap)
                 .walShortage(walShortage)

@@ -40,6 +40,7 @@ public final class ServerAnswers {
     private boolean reloaded;
     private volatile boolean asynchronousDefaults;
     private volatile boolean recoveryConflict;
+    private volatile boolean delaysReplay;
     private volatile boolean bypassesGate;
     private volatile Lsn redo = Lsn.ZERO;
     private volatile List<String> slotsMissing = List.of();
@@ -95,6 +96,7 @@ public final class ServerAnswers {
         asynchronousDefaults = facts.asynchronousDefaults();
         replication.answered(facts);
         recoveryConflict = facts.recoveryConflict();
+        delaysReplay = facts.delaysReplay();
         redo = facts.redo();
         bypassesGate = facts.standby() && bypassesGate(restoreCommand(facts));
         checkpointer.sessionHas(facts.synchronousStandbyNames());
@@ -126,6 +128,11 @@ public final class ServerAnswers {
     /// Returns the [Replication#missingCopies] as of the last probe that was answered.
     List<String> slotsMissing() {
         return slotsMissing;
+    }
+
+    /// Whether the last probe that was answered found a `recovery_min_apply_delay`.
+    boolean delaysReplay() {
+        return delaysReplay;
     }
 
     /// Whether the last probe that was answered found replay waiting for a query.

@@ -147,8 +147,11 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                                 "timelines must be compared before streaming starts"));
     }
 
+    /// PostgreSQL 14 and later pauses replay when a parameter is lower than on the primary. A
+    /// delayed standby stays paused, because an operator pauses it to rescue data.
     private @Nullable Decision resumeReplay(LocalPostgres.Standby standby) {
         if (standby.replayPaused()
+                && !d.seen.facts().delaysReplay()
                 && standby.server().version() >= 140_000
                 && d.permits(Rule.RESUME_REPLAY)
                 && d.notYet(Rule.RESUME_REPLAY)) {
