@@ -2,18 +2,18 @@ package io.tamada.dcs.etcd;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
-import java.time.Duration;
+import java.net.Inet6Address;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the etcd cluster to use if the servers belong to several. A client that alternated
-/// between two would take each lost connection for a lost lease.
+/// Chooses the etcd cluster to use if the servers belong to several. The client stays with the
+/// cluster that responded first, until most of the configured addresses show another one. That the
+/// known cluster is unreachable is no reason to change: the other members may still be using it.
 ///
 /// The cluster ID does not show which keys are current: it is a hash of the founding servers' URLs
 /// and token, so a restore may keep or change it. The members find that out from each other. Not
@@ -22,21 +22,22 @@ final class ClusterChoice {
 
     static final AlarmCode FOREIGN = AlarmCode.warning("dcs_foreign_server");
 
-    /// How long a server that has replaced one of the cluster's must be the only one to respond.
-    static final Duration SILENCE = Duration.ofSeconds(10);
-
     private static final System.Logger LOG = System.getLogger(ClusterChoice.class.getName());
 
-    private final TimeSource time;
     private final Set<Endpoint> own = new HashSet<>();
     private final Map<Endpoint, Long> foreign = new HashMap<>();
     private long known;
 
-    /// Runs from the first foreign response since the last one of the known cluster.
-    private @Nullable Deadline silence;
-
-    ClusterChoice(TimeSource time) {
-        this.time = time;
+    /// The addresses that the client would try.
+    ///
+    /// @param configured those from the configuration or from DNS SRV records
+    /// @param discovered those that only the known cluster's member list has
+    /// @param failed whether the last request to an address has failed
+    record Addresses(
+            List<Endpoint> configured, List<Endpoint> discovered, Predicate<Endpoint> failed) {
+        boolean contains(Endpoint server) {
+            return configured.contains(server) || discovered.contains(server);
+        }
     }
 
     boolean isForeign(Endpoint server) {
@@ -51,46 +52,60 @@ final class ClusterChoice {
         foreign.clear();
     }
 
-    /// @param all the servers that the client would try
-    /// @param members the names in the known cluster's member list
-    @Nullable String objection(
-            Endpoint server, long id, List<Endpoint> all, List<Endpoint> members) {
+    /// Records the cluster ID of a response.
+    ///
+    /// @param id 0 if it has none
+    /// @return why the server must not be used; null if it may be
+    @Nullable String objection(Endpoint server, long id, Addresses addresses) {
         if (id == 0) {
             return isForeign(server) ? describe(server) : null;
         }
         if (known != 0 && id != known) {
             foreign.put(server, id);
-            if (!hasReplacedKnown(server, id, all, members)) {
+            if (!hasMajority(server, id, addresses)) {
                 return describe(server);
             }
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "{0}: continuing with it, as after a restore",
+                    "{0}. Most of the configured addresses show that cluster, so it is used from now on",
                     describe(server));
             own.clear();
             foreign.values().removeIf(other -> other == id);
         }
         known = id;
-        silence = null;
 
         own.add(server);
-        own.retainAll(all);
-        foreign.keySet().removeIf(other -> other.equals(server) || !all.contains(other));
+        own.removeIf(other -> !addresses.contains(other));
+        foreign.keySet().removeIf(other -> other.equals(server) || !addresses.contains(other));
         return null;
     }
 
-    /// Most servers decide. Fewer do only in the place of the known ones, and if those are gone.
-    private boolean hasReplacedKnown(
-            Endpoint server, long id, List<Endpoint> all, List<Endpoint> members) {
-        if (silence == null) {
-            silence = Deadline.after(time, SILENCE);
-        }
-        long agreeing = all.stream().filter(other -> foreign.getOrDefault(other, 0L) == id).count();
-        boolean inPlace =
-                own.contains(server)
-                        || members.contains(server.name())
-                        || own.stream().noneMatch(all::contains);
-        return 2 * agreeing > all.size() || (inPlace && silence.hasPassed());
+    /// A discovered server that still works is a vote for the known cluster. Otherwise a member
+    /// with one configured address would follow that server out of a healthy cluster.
+    private boolean hasMajority(Endpoint server, long id, Addresses addresses) {
+        List<Endpoint> configured = inFamilyOf(server, addresses.configured());
+        long agreeing =
+                configured.stream().filter(other -> foreign.getOrDefault(other, 0L) == id).count();
+        long working =
+                addresses.discovered().stream()
+                        .filter(addresses.failed().negate())
+                        .filter(other -> configured.stream().noneMatch(other::hasSameSocket))
+                        .count();
+        return 2 * agreeing > configured.size() + working;
+    }
+
+    /// A name with IPv4 and IPv6 addresses lists each server twice, and etcd may listen on only one
+    /// of them. Of such a name, this keeps the addresses of the same kind as the given server's.
+    private static List<Endpoint> inFamilyOf(Endpoint server, List<Endpoint> all) {
+        List<Endpoint> same = all.stream().filter(other -> isV6(other) == isV6(server)).toList();
+        List<Endpoint> names = same.stream().map(Endpoint::name).toList();
+        return all.stream()
+                .filter(other -> same.contains(other) || !names.contains(other.name()))
+                .toList();
+    }
+
+    private static boolean isV6(Endpoint server) {
+        return server.address() instanceof Inet6Address;
     }
 
     private String describe(Endpoint server) {
@@ -104,7 +119,9 @@ final class ClusterChoice {
                 .map(server ->
                         FOREIGN.problem(
                                 describe(server) + ", and is not used",
-                                "make that server join the cluster, or remove its address and reload the agent"))
+                                "make that server join the etcd cluster. If it was restored to replace a lost cluster,"
+                                        + " remove the lost servers from each member's configuration file,"
+                                        + " and reload the agents (systemctl reload tamada)"))
                 .toList();
     }
 }

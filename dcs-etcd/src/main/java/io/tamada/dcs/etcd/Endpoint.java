@@ -52,6 +52,11 @@ record Endpoint(String host, int port, @Nullable InetAddress address) {
         return new Endpoint(host, port);
     }
 
+    /// Whether both lead to one address and port, under whichever names.
+    boolean hasSameSocket(Endpoint other) {
+        return address != null && address.equals(other.address) && port == other.port;
+    }
+
     /// @throws UncheckedIOException if the name is not resolved
     InetSocketAddress socket() {
         if (address == null) {

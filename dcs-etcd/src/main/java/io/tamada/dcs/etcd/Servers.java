@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The known etcd servers, whether they use TLS, and which one is tried first.
 final class Servers {
     private final HostAddresses addresses;
-    private final ClusterChoice cluster;
+    private final ClusterChoice cluster = new ClusterChoice();
     private final ServerOrder<Endpoint> order = new ServerOrder<>();
     private List<Endpoint> configured;
     private List<Endpoint> learned = List.of();
@@ -24,7 +24,6 @@ final class Servers {
 
     Servers(List<Endpoint> configured, boolean encrypted, TimeSource time) {
         this.addresses = new HostAddresses(time);
-        this.cluster = new ClusterChoice(time);
         this.configured = List.copyOf(configured);
         this.encrypted = encrypted;
     }
@@ -125,7 +124,13 @@ final class Servers {
     /// @param id 0 if it has none
     /// @return why the server must not be used; null if it may be
     synchronized @Nullable String objection(Endpoint server, long id) {
-        return cluster.objection(server, id, inOrder(), learned);
+        List<Endpoint> discovered =
+                learned.stream().filter(name -> !configured.contains(name)).toList();
+        return cluster.objection(
+                server,
+                id,
+                new ClusterChoice.Addresses(
+                        expanded(configured), expanded(discovered), order::hasFailed));
     }
 
     synchronized List<Problem> problems() {

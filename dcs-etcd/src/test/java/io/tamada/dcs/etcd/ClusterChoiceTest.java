@@ -2,73 +2,113 @@ package io.tamada.dcs.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.testkit.internal.ManualTime;
 import java.net.InetAddress;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ClusterChoiceTest {
-    private static final Endpoint ONE = at("127.0.0.1");
-    private static final Endpoint TWO = at("127.0.0.2");
+    private static final long OLD = 1;
+    private static final long NEW = 2;
+    private static final Endpoint ONE = at("etcd", "127.0.0.1");
+    private static final Endpoint TWO = at("etcd", "127.0.0.2");
+    private static final Endpoint THREE = at("etcd", "127.0.0.3");
 
-    private final ManualTime time = new ManualTime();
-    private final ClusterChoice choice = new ClusterChoice(time);
+    private final ClusterChoice choice = new ClusterChoice();
+    private final Set<Endpoint> failed = new HashSet<>();
+    private List<Endpoint> configured = List.of(ONE, TWO, THREE);
+    private List<Endpoint> discovered = List.of();
+
+    private static Endpoint at(String name, String address) {
+        return new Endpoint(name, 2379, InetAddress.ofLiteral(address));
+    }
 
     private static Endpoint at(String address) {
-        return new Endpoint("etcd", 2379, InetAddress.ofLiteral(address));
+        return at(address, address);
     }
 
     private boolean accepts(Endpoint server, long id) {
-        return choice.objection(server, id, List.of(ONE, TWO), List.of()) == null;
+        var addresses = new ClusterChoice.Addresses(configured, discovered, failed::contains);
+        return choice.objection(server, id, addresses) == null;
     }
 
     @Test
-    void aStrangerNeverStandsInForTheKnownCluster() {
-        assertThat(accepts(ONE, 1)).isTrue();
+    void oneServerOfThreeIsNotUsedEvenIfTheOthersAreUnreachable() {
+        assertThat(accepts(THREE, OLD)).isTrue();
+        failed.addAll(List.of(ONE, TWO));
 
-        assertThat(accepts(TWO, 2)).isFalse();
-        time.advance(ClusterChoice.SILENCE);
-        assertThat(accepts(TWO, 2)).isFalse();
+        assertThat(accepts(THREE, NEW)).isFalse();
+        assertThat(choice.problems(configured))
+                .singleElement()
+                .asString()
+                .contains("cluster ID 2 instead of 1", "systemctl reload tamada");
     }
 
     @Test
-    void aServerThatIsRestoredAloneIsAcceptedWhenTheOthersStaySilent() {
-        assertThat(accepts(ONE, 1)).isTrue();
-        assertThat(accepts(ONE, 2)).isFalse();
-        time.advance(ClusterChoice.SILENCE);
-        assertThat(accepts(TWO, 1)).isTrue();
-        assertThat(accepts(ONE, 2)).isFalse();
-        time.advance(ClusterChoice.SILENCE);
-        assertThat(accepts(ONE, 2)).isTrue();
+    void aServerThatWasRestoredAloneIsUsedOnceTheLostOnesAreRemoved() {
+        assertThat(accepts(ONE, OLD)).isTrue();
+        assertThat(accepts(ONE, NEW)).isFalse();
+
+        configured = List.of(ONE);
+        discovered = List.of(TWO, THREE);
+        failed.addAll(discovered);
+        assertThat(accepts(ONE, NEW)).isTrue();
+        assertThat(choice.problems(configured)).isEmpty();
     }
 
     @Test
     void aLoneServerThatRespondedFirstIsLeftForTheMajority() {
-        List<Endpoint> all = List.of(ONE, TWO, at("127.0.0.3"));
-        assertThat(choice.objection(ONE, 2, all, List.of())).isNull();
-        assertThat(choice.objection(TWO, 1, all, List.of())).isNotNull();
-        assertThat(choice.objection(all.getLast(), 1, all, List.of())).isNull();
-        assertThat(choice.objection(ONE, 2, all, List.of())).isNotNull();
+        discovered = List.of(at("127.0.0.1"));
+        assertThat(accepts(ONE, OLD)).isTrue();
+        assertThat(accepts(TWO, NEW)).isFalse();
+        assertThat(accepts(THREE, NEW)).isTrue();
+        assertThat(accepts(ONE, OLD)).isFalse();
     }
 
     @Test
-    void oneWipedServerOfThreeIsNotAcceptedAndTwoRestoredOnesAre() {
-        List<Endpoint> all = List.of(ONE, TWO, at("127.0.0.3"));
-        List<Endpoint> members = List.of(ONE.name(), new Endpoint("alias", 2379));
-        assertThat(choice.objection(ONE, 1, all, members)).isNull();
-        assertThat(choice.objection(ONE, 2, all, members)).contains("cluster ID 2 instead of 1");
-        assertThat(choice.objection(TWO, 2, all, members)).isNull();
-        assertThat(choice.objection(all.getLast(), 1, all, members)).isNotNull();
+    void aClusterThatIsRestoredOnNewHostsUnderItsNameIsUsed() {
+        discovered = List.of(at("127.0.0.1"), at("127.0.0.2"), at("127.0.0.3"));
+        discovered.forEach(server -> assertThat(accepts(server, OLD)).isTrue());
+
+        failed.addAll(discovered);
+        configured =
+                List.of(at("etcd", "127.0.0.4"), at("etcd", "127.0.0.5"), at("etcd", "127.0.0.6"));
+        assertThat(accepts(configured.get(0), NEW)).isFalse();
+        assertThat(accepts(configured.get(1), NEW)).isTrue();
     }
 
     @Test
-    void aClusterThatIsRebuiltInPlaceOrUnderItsNameIsAcceptedAtOnce() {
-        assertThat(accepts(ONE, 1)).isTrue();
-        assertThat(accepts(TWO, 2)).isFalse();
-        assertThat(accepts(ONE, 2)).isTrue();
-        assertThat(choice.problems(List.of(ONE, TWO))).isEmpty();
+    void theOnlyConfiguredServerIsNotFollowedOutOfAClusterThatWorks() {
+        configured = List.of(ONE);
+        discovered = List.of(at("127.0.0.2"), at("127.0.0.3"));
+        assertThat(accepts(ONE, OLD)).isTrue();
 
-        Endpoint moved = at("127.0.0.3");
-        assertThat(choice.objection(moved, 3, List.of(moved), List.of())).isNull();
+        assertThat(accepts(ONE, NEW)).isFalse();
+        assertThat(accepts(discovered.getFirst(), OLD)).isTrue();
+    }
+
+    @Test
+    void discoveredServersAloneCannotChangeTheCluster() {
+        configured = List.of(ONE);
+        discovered = List.of(at("127.0.0.2"), at("127.0.0.3"));
+        assertThat(accepts(ONE, OLD)).isTrue();
+
+        failed.addAll(discovered);
+        discovered.forEach(server -> assertThat(accepts(server, NEW)).isFalse());
+    }
+
+    @Test
+    void aServerWithAnIpv4AndAnIpv6AddressCountsOnce() {
+        configured = List.of(at("localhost", "127.0.0.1"), at("localhost", "::1"));
+        assertThat(accepts(configured.getFirst(), OLD)).isTrue();
+        assertThat(accepts(configured.getFirst(), NEW)).isTrue();
+    }
+
+    @Test
+    void theOnlyServerWithAnIpv6AddressIsNoMajority() {
+        configured = List.of(at("127.0.0.1"), at("127.0.0.2"), at("::1"));
+        assertThat(accepts(configured.getFirst(), OLD)).isTrue();
+        assertThat(accepts(configured.getLast(), NEW)).isFalse();
     }
 }

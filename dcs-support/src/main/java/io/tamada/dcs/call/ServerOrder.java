@@ -53,6 +53,11 @@ public final class ServerOrder<S> {
         return server.equals(preferred);
     }
 
+    /// Whether this server has failed, and has not answered since.
+    public synchronized boolean hasFailed(S server) {
+        return state(server).failure != 0;
+    }
+
     /// Tries this server last from now on.
     public synchronized void leave(S server) {
         state(server).failure = ++failures;
