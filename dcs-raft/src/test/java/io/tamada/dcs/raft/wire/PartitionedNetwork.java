@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// A network that a test can cut and heal.
@@ -21,7 +22,7 @@ public final class PartitionedNetwork extends Network {
 
     /// Closes all connections, limits outgoing connections to the matching addresses, and rejects
     /// incoming ones unless `letIn`.
-    public void cut(Predicate<Address> stillReachable, boolean letIn) {
+    public synchronized void cut(Predicate<Address> stillReachable, boolean letIn) {
         reachable = stillReachable;
         listening = letIn;
         open.forEach(Link::close);
@@ -50,7 +51,7 @@ public final class PartitionedNetwork extends Network {
         if (!reachable.test(to)) {
             throw new IOException("cut off");
         }
-        return tracked(super.connect(to, timeoutMillis));
+        return tracked(super.connect(to, timeoutMillis), () -> reachable.test(to));
     }
 
     @Override
@@ -58,10 +59,15 @@ public final class PartitionedNetwork extends Network {
         if (!listening) {
             throw new IOException("cut off");
         }
-        return tracked(super.accept(accepted));
+        return tracked(super.accept(accepted), () -> listening);
     }
 
-    private Link tracked(Link link) {
+    /// The network may have been cut during the handshake, so the caller's check is repeated.
+    private synchronized Link tracked(Link link, BooleanSupplier allowed) throws IOException {
+        if (!allowed.getAsBoolean()) {
+            link.close();
+            throw new IOException("cut off");
+        }
         open.removeIf(old -> !old.isOpen());
         open.add(link);
         return link;
