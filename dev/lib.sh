@@ -177,7 +177,7 @@ require_newer_postgresql() {
 # find_releases [--latest]: sets `releases` to the commits that count as releases, and exports where dev/release/build-earlier builds them.
 # shellcheck disable=SC2120 # the option is optional
 find_releases() {
-    releases=(dacf4e4 b232ac71 3d4569e0 a60fa198 efcdcbed 688215eb 9e13c47e)
+    releases=(dacf4e4 b232ac71 3d4569e0 a60fa198 efcdcbed 688215eb 9e13c47e b3461859)
     case $* in
         '') ;;
         --latest) releases=("${releases[-1]}") ;;

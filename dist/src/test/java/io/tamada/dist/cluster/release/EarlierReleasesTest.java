@@ -26,26 +26,33 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A cluster that an earlier release created gets today's agents under a writer: member by member
-/// from the latest release, and all at once from any other.
+/// from 0.6.0 or later, and all at once from any older release.
 @Tag("integration")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class EarlierReleasesTest {
 
-    private static final String LATEST = "9e13c47e";
-    private static final String BEFORE_LATEST = "688215eb";
+    private static final String LATEST = "b3461859";
+    private static final String OLDEST_COMPATIBLE = "9e13c47e";
+    private static final String TOO_OLD = "688215eb";
 
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
     void membersOfTheLatestReleaseAreUpgradedOneByOne() throws Exception {
-        upgradeOneByOne("raft");
+        upgradeOneByOne(LATEST, "raft");
     }
 
     @Test
     @Tag("full")
     void membersOfTheLatestReleaseAreUpgradedOneByOneOnEtcd() throws Exception {
-        upgradeOneByOne("etcd");
+        upgradeOneByOne(LATEST, "etcd");
+    }
+
+    @Test
+    @Tag("full")
+    void membersOfTheOldestCompatibleReleaseAreUpgradedOneByOne() throws Exception {
+        upgradeOneByOne(OLDEST_COMPATIBLE, "raft");
     }
 
     @ParameterizedTest
@@ -57,12 +64,14 @@ class EarlierReleasesTest {
         "a60fa198, raft",
         "efcdcbed, raft",
         "688215eb, raft",
+        "9e13c47e, raft",
         "dacf4e4, etcd",
         "b232ac71, etcd",
         "3d4569e0, etcd",
         "a60fa198, etcd",
         "efcdcbed, etcd",
-        "688215eb, etcd"
+        "688215eb, etcd",
+        "9e13c47e, etcd"
     })
     void whatAnOlderReleaseStoredOpensAfterAllAgentsWereStopped(String commit, String dcs)
             throws Exception {
@@ -101,9 +110,9 @@ class EarlierReleasesTest {
     /// The upgraded members are the majority of the embedded DCS, so the primary depends on them.
     @Test
     @Tag("full")
-    void aRollingUpgradeThatSkipsTheLatestReleaseRaisesAnAlarmAndStopsNothing() throws Exception {
+    void aRollingUpgradeFromATooOldReleaseRaisesAnAlarmAndStopsNothing() throws Exception {
         Software today = Programs.tamada();
-        Cluster cluster = start(Programs.release(BEFORE_LATEST), "raft");
+        Cluster cluster = start(Programs.release(TOO_OLD), "raft");
         Member primary = cluster.awaitPrimary();
         String started = primary.startTime();
         List<Member> upgraded = cluster.membersExcept(primary);
@@ -140,8 +149,8 @@ class EarlierReleasesTest {
         return cluster;
     }
 
-    private void upgradeOneByOne(String dcs) throws Exception {
-        Software old = Programs.release(LATEST);
+    private void upgradeOneByOne(String commit, String dcs) throws Exception {
+        Software old = Programs.release(commit);
         Software today = Programs.tamada();
         Cluster cluster = start(old, dcs);
         Member first = cluster.awaitPrimary();

@@ -147,7 +147,8 @@ class UpgradeRecoveryTest {
         "a60fa198, --finish, new on 17",
         "efcdcbed, --rollback, old on 15",
         "688215eb, --finish, new on 17",
-        "9e13c47e, --rollback, old on 15"
+        "9e13c47e, --rollback, old on 15",
+        "b3461859, --finish, new on 17"
     })
     void anUpgradeOfAnEarlierReleaseCanBeEnded(String commit, String option, String row)
             throws Exception {
