@@ -10,8 +10,8 @@
 # `tests TAGS PATTERN` selects by JUnit tags and by the path of the source. Of the parts with the same tags, the first
 # that matches gets the test, and the last gets the rest. So every test belongs to exactly one part.
 #
-# Each directory of cluster tests has a part. In the tier `all` most directories have too few tests to keep three JVMs
-# busy, so they share the part `clusters`.
+# In the full tier each directory of cluster tests is a part, so that --resume repeats little after an interruption. In the tier
+# `all` most directories have too few tests to keep three JVMs busy, so they share the part `clusters`.
 
 part latest-release     all   host       dev/release/build-earlier --latest
 part ansible-lint       all   host       dev/lint/ansible-lint
@@ -52,22 +52,9 @@ part demo               all   main       ./demo --check
 part full-versions      full  main       tests 'full & versions' "$(tagged versions)"
 part full-postgresql    full  main       tests 'full & !versions' '^pg-manager/'
 part full-servers       full  main       tests 'full & !versions' '^(?!dist/)'
-part full-failover      full  main       tests 'full & !versions' /dist/cluster/failover/
-part full-host          full  main       tests 'full & !versions' /dist/cluster/host/
-part full-settings      full  main       tests 'full & !versions' /dist/cluster/settings/
-part full-setup         full  main       tests 'full & !versions' /dist/cluster/setup/
-part full-login         full  main       tests 'full & !versions' /dist/cluster/login/
-part full-dcs           full  main       tests 'full & !versions' /dist/cluster/dcs/
-part full-replication   full  main       tests 'full & !versions' /dist/cluster/replication/
-part full-client        full  main       tests 'full & !versions' /dist/cluster/client/
-part full-library       full  main       tests 'full & !versions' /dist/cluster/library/
-part full-patroni       full  main       tests 'full & !versions' /dist/cluster/patroni/
-part full-backup        full  main       tests 'full & !versions' /dist/cluster/backup/
-part full-upgrade       full  main       tests 'full & !versions' /dist/cluster/upgrade/
-part full-console       full  main       tests 'full & !versions' /dist/cluster/console/
-part full-citus         full  main       tests 'full & !versions' /dist/cluster/citus/
-part full-release       full  main       tests 'full & !versions' /dist/cluster/release/
-part full-operations    full  main       tests 'full & !versions' /dist/cluster/operations/
+for subject in $(subjects_with full); do
+    part "full-$subject" full main tests 'full & !versions' "/dist/cluster/$subject/"
+done
 part full-distribution  full  main       tests 'full & !versions' .
 part pooler-demo        full  main       ./demo --pooler --check
 part upgrade-demo       full  main       ./demo --upgrade --check

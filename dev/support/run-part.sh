@@ -25,6 +25,11 @@ tagged() {
     echo "/($classes)[.]java"
 }
 
+# subjects_with TAG: prints the directories of the cluster tests in which a test has the tag.
+subjects_with() {
+    grep -rlF --include='*Test.java' "@Tag(\"$1\")" dist/src/test/java/io/tamada/dist/cluster | grep -oP '/cluster/\K\w+(?=/)' | sort -u
+}
+
 . dev/parts.sh
 
 # pattern_of MODULE...: prints the pattern for the paths in these modules, which are named as for Maven's -pl.
@@ -85,6 +90,14 @@ results() {
             printf '%-29s %s\n' "$name" "FAILED (did not run)"
         fi
     done
+}
+
+# slowest NAMES: prints the test classes of these parts that took longest. Classes run side by side, so their times overlap.
+slowest() {
+    local name
+    for name in $1; do
+        sed "s/\$/ $name/" "target/check/$name/times" 2>/dev/null || true
+    done | sort -rn | awk 'NR == 1 { print "The slowest test classes:" } NR <= 10 { printf "%5d s  %s (%s)\n", $1, $2, $3 }'
 }
 
 # The commands that parts use.

@@ -19,8 +19,9 @@ import org.w3c.dom.NodeList;
 /// Summarizes Surefire reports: the totals, and the name and reason of every failed or skipped
 /// test.
 ///
-/// The arguments are `NOTES REPORT...`. It writes the failures and the reasons for skipping to the
-/// file `NOTES`, and exits with 1 if a test failed or none ran.
+/// The arguments are `DIRECTORY REPORT...`. In that directory it writes the failures and the
+/// reasons for skipping to the file `notes`, and each class's seconds to `times`. It exits with 1
+/// if a test failed or none ran.
 @NullMarked
 class TestReport {
     private static final int REASON_MAX = 400;
@@ -32,11 +33,14 @@ class TestReport {
     /// The classes with skipped tests, by reason.
     private final Map<String, Set<String>> skippedBy = new TreeMap<>();
 
+    private final Map<String, Double> secondsByClass = new TreeMap<>();
+
     public static void main(String[] arguments) throws Exception {
         List<Path> files = Stream.of(arguments).map(Path::of).toList();
         TestReport report = of(files.subList(1, files.size()));
         report.print();
-        Files.write(files.getFirst(), report.notes());
+        Files.write(files.getFirst().resolve("notes"), report.notes());
+        Files.write(files.getFirst().resolve("times"), report.times());
         System.exit(report.passed() ? 0 : 1);
     }
 
@@ -61,12 +65,26 @@ class TestReport {
         return notes;
     }
 
+    /// Returns one line for each class: its seconds, and its name.
+    List<String> times() {
+        return secondsByClass.entrySet().stream()
+                .map(entry -> Math.round(entry.getValue()) + " " + entry.getKey())
+                .toList();
+    }
+
     private void read(Path file) throws Exception {
-        NodeList cases =
+        Element suite =
                 DocumentBuilderFactory.newDefaultInstance()
                         .newDocumentBuilder()
                         .parse(file.toFile())
-                        .getElementsByTagName("testcase");
+                        .getDocumentElement();
+        // Surefire appends the part's name in parentheses. An outer class's time includes its
+        // nested classes.
+        secondsByClass.merge(
+                simple(suite.getAttribute("name").replaceFirst("\\(.*", "")),
+                Double.parseDouble(suite.getAttribute("time")),
+                Math::max);
+        NodeList cases = suite.getElementsByTagName("testcase");
         for (int i = 0; i < cases.getLength(); i++) {
             Element test = (Element) cases.item(i);
             String name = test.getAttribute("classname") + "." + test.getAttribute("name");

@@ -21,7 +21,7 @@ class TestReportTest {
     @TempDir private Path folder;
 
     private TestReport report(String cases) throws Exception {
-        String suite = "<testsuite>" + cases + "</testsuite>";
+        String suite = "<testsuite name='a.OneTest(unit)' time='61.7'>" + cases + "</testsuite>";
         return TestReport.of(List.of(Files.writeString(folder.resolve("report.xml"), suite)));
     }
 
@@ -32,6 +32,11 @@ class TestReportTest {
         assertThat(report.notes())
                 .map(String::strip)
                 .containsExactly("not tested on this host: no browser (TwoTest)", "no test ran");
+    }
+
+    @Test
+    void eachClassHasItsTime() throws Exception {
+        assertThat(report(PASSED).times()).containsExactly("62 OneTest");
     }
 
     @Test
