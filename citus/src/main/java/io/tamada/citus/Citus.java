@@ -7,7 +7,6 @@ import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.port.internal.ServerListener;
 import io.tamada.ha.time.Deadline;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Integrates a member into a Citus cluster.
 ///
 /// Each Citus group is a separate HA cluster with its own leader. This class sets up Citus in the
-/// database of a new group and notifies the coordinator when the group's primary changes. On the
+/// databases of each group and notifies the coordinator when the group's primary changes. On the
 /// coordinator's primary it maintains `pg_dist_node`. The HA engine is unaware of Citus:
 /// [#listener] follows what it does to PostgreSQL.
 public final class Citus implements AutoCloseable {
@@ -45,14 +44,13 @@ public final class Citus implements AutoCloseable {
                 throws InterruptedException;
     }
 
-    private static final System.Logger LOG = System.getLogger(Citus.class.getName());
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private final CitusSettings settings;
     private final IntFunction<DistributedConfigStore> stores;
     private final Databases databases;
-    private final @Nullable String login;
+    private final DatabaseSetUp setUp;
     private final CoordinatorNotifier notifier;
     private final TimeSource time;
     private volatile @Nullable HaNode node;
@@ -74,8 +72,12 @@ public final class Citus implements AutoCloseable {
         this.settings = settings;
         this.stores = stores;
         this.databases = databases;
-        this.login = login;
         this.time = time;
+        setUp =
+                new DatabaseSetUp(
+                        settings.databases().stream()
+                                .map(name -> new CitusDatabase(databases, name, login))
+                                .toList());
         notifier = new CoordinatorNotifier(stores, relay, time, RETRY_DELAY);
     }
 
@@ -88,7 +90,8 @@ public final class Citus implements AutoCloseable {
     public void join(HaNode member) {
         node = member;
         if (settings.isCoordinator()) {
-            coordinator = new Coordinator(member, databases, settings.database(), stores);
+            coordinator =
+                    new Coordinator(member, databases, settings.databases(), setUp::isDone, stores);
         }
     }
 
@@ -130,6 +133,7 @@ public final class Citus implements AutoCloseable {
     @Override
     public void close() {
         notifier.close();
+        setUp.close();
         Coordinator here = coordinator;
         if (here != null) {
             here.close();
@@ -182,25 +186,23 @@ public final class Citus implements AutoCloseable {
 
         @Override
         public TaskResult afterBootstrap() {
+            return setUp.initialize(coordinatorAddress());
+        }
+
+        @Override
+        public void primarySeen() {
             HaNode member = node;
-            NodeAddress own =
-                    member == null ? null : NodeAddress.of(member.status().member().connUrl());
-            try {
-                CitusDatabase.prepare(
-                        databases,
-                        settings.database(),
-                        login,
-                        settings.isCoordinator() ? own : null);
-                return TaskResult.success();
-            } catch (SQLException e) {
-                LOG.log(System.Logger.Level.DEBUG, "Could not set up Citus", e);
-                return new TaskResult.Failed(
-                        "could not set up Citus in database "
-                                + settings.database()
-                                + ": "
-                                + Errors.text(e),
-                        true);
+            if (member != null && Coordinator.viewOfPrimary(member.status(), time) != null) {
+                setUp.completeSoon(coordinatorAddress());
             }
+        }
+
+        /// Returns this server's address if it is the coordinator; otherwise null.
+        private @Nullable NodeAddress coordinatorAddress() {
+            HaNode member = node;
+            return member == null || !settings.isCoordinator()
+                    ? null
+                    : NodeAddress.of(member.status().member().connUrl());
         }
     }
 }

@@ -5,55 +5,73 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
-/// Sets up Citus in the database of a new group.
-final class CitusDatabase {
+/// Sets up Citus in one database of a group's primary. Both ways can be repeated.
+///
+/// @param login the credentials for connections between servers in libpq format; null if none are
+///   needed
+record CitusDatabase(Citus.Databases databases, String name, @Nullable String login) {
 
     private static final String ALWAYS_THERE = "postgres";
 
-    private CitusDatabase() {}
+    private static final String ADD_LOGIN =
+            "INSERT INTO pg_dist_authinfo VALUES (0, current_user, ?) ON CONFLICT ";
 
-    /// Idempotent.
+    private static final String SET_COORDINATOR = "SELECT citus_set_coordinator_host(?, ?)";
+
+    /// Sets up a new group. Its data may come from a backup, so the login and the coordinator's
+    /// address are replaced.
     ///
-    /// @param login the credentials for connections between servers in libpq format; null if none
-    ///   are needed
     /// @param coordinator this server's address if it is the coordinator; otherwise null
-    static void prepare(
-            Citus.Databases databases,
-            String name,
-            @Nullable String login,
-            @Nullable NodeAddress coordinator)
+    void initialize(@Nullable NodeAddress coordinator) throws SQLException {
+        prepare(
+                coordinator,
+                ADD_LOGIN + "(rolename, nodeid) DO UPDATE SET authinfo = excluded.authinfo",
+                SET_COORDINATOR);
+    }
+
+    /// Adds only what is missing.
+    ///
+    /// @param coordinator this server's address if it is the coordinator; otherwise null
+    void complete(@Nullable NodeAddress coordinator) throws SQLException {
+        prepare(
+                coordinator,
+                ADD_LOGIN + "DO NOTHING",
+                SET_COORDINATOR
+                        + " WHERE NOT EXISTS (SELECT 1 FROM pg_dist_node WHERE groupid = 0 AND noderole = 'primary')");
+    }
+
+    private void prepare(@Nullable NodeAddress coordinator, String addLogin, String setCoordinator)
             throws SQLException {
         if (!name.equals(ALWAYS_THERE)) {
             try (Connection connection = databases.open(ALWAYS_THERE)) {
-                create(connection, name);
+                configure(connection);
+                create(connection);
             }
         }
         try (Connection connection = databases.open(name)) {
-            Sql.run(connection, "SET synchronous_commit TO local");
+            configure(connection);
             Sql.run(connection, "CREATE EXTENSION IF NOT EXISTS citus");
             if (login != null) {
-                Sql.run(
-                        connection,
-                        "INSERT INTO pg_dist_authinfo VALUES (0, current_user, ?)"
-                                + " ON CONFLICT (rolename, nodeid) DO UPDATE SET authinfo = excluded.authinfo",
-                        login);
+                Sql.run(connection, addLogin, login);
             }
             if (coordinator != null) {
-                Sql.run(
-                        connection,
-                        "SELECT citus_set_coordinator_host(?, ?)",
-                        coordinator.host(),
-                        coordinator.port());
+                Sql.run(connection, setCoordinator, coordinator.host(), coordinator.port());
             }
         }
     }
 
-    private static void create(Connection connection, String name) throws SQLException {
+    /// A new primary may have no synchronous standby yet.
+    private static void configure(Connection connection) throws SQLException {
+        Sql.run(connection, "SET synchronous_commit TO local");
+        Sql.run(connection, "SET statement_timeout TO 0");
+    }
+
+    private void create(Connection connection) throws SQLException {
         if (Sql.finds(connection, "SELECT 1 FROM pg_database WHERE datname = ?", name)) {
             return;
         }
         try (Statement statement = connection.createStatement()) {
-            statement.execute("CREATE DATABASE " + statement.enquoteIdentifier(name, true));
+            statement.execute("CREATE DATABASE \"" + name.replace("\"", "\"\"") + "\"");
         }
     }
 }

@@ -23,8 +23,11 @@ final class CitusListener implements ServerListener {
         /// Called when the server accepts writes.
         void afterPromotion();
 
-        /// Sets up Citus in a new database.
+        /// Sets up Citus in the databases of a new group.
         TaskResult afterBootstrap();
+
+        /// Called after each probe that finds a primary. Returns immediately.
+        default void primarySeen() {}
 
         /// Returns the problems of Citus, which become alarms of the member.
         default List<Problem> problems() {
@@ -110,6 +113,9 @@ final class CitusListener implements ServerListener {
     @Override
     public void observed(LocalPostgres now) {
         seen = now;
+        if (now instanceof LocalPostgres.Primary) {
+            hooks.primarySeen();
+        }
     }
 
     @Override

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// The `citus` section of the configuration.
 ///
 /// @param group the member's group; 0 is the coordinator
-/// @param database the database with the Citus extension, the same on all servers
-public record CitusSettings(int group, String database) {
+/// @param databases the databases with the Citus extension, the same on all servers
+public record CitusSettings(int group, List<String> databases) {
 
     private static final String LIBRARIES = "shared_preload_libraries";
     private static final String PREPARED = "max_prepared_transactions";
@@ -32,6 +32,10 @@ public record CitusSettings(int group, String database) {
                     "keepalives_count=3");
 
     private static final int CONNECTIONS = 100;
+
+    public CitusSettings {
+        databases = List.copyOf(databases);
+    }
 
     boolean isCoordinator() {
         return group == Group.COORDINATOR;

@@ -11,10 +11,9 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
-import java.sql.SQLException;
+import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,29 +28,27 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps `pg_dist_node` in sync with the leaders of the groups. Runs on every member of the
 /// coordinator group, but acts only on its primary.
 ///
-/// One thread compares the table with the DCS, at least once per `loop_wait`, and immediately on an
-/// event or a role change. It never waits for a lock in Citus: [Handover] and [Registration] make
-/// the changes.
+/// One thread compares the table of each database with the DCS, at least once per `loop_wait`, and
+/// immediately on an event or a role change. A failure in one database does not affect the others.
 final class Coordinator implements AutoCloseable {
 
     private static final int WAITING_MAX = 100;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final HaNode node;
-    private final NodeMetadata.Source metadata;
+    private final List<NodeTableKeeper> keepers;
     private final Groups groups;
-    private final Differences differences;
     private final BlockingQueue<Message> inbox = new ArrayBlockingQueue<>(WAITING_MAX);
     private final Semaphore wakeUps = new Semaphore(0);
     private final Subscription ownChanges;
     private final Thread thread;
-
-    private final Map<Integer, Handover> handovers = new HashMap<>();
 
     /// The `before_demote` events that wait for their turn, oldest first.
     private final Map<Integer, Message> turns = new LinkedHashMap<>();
@@ -60,21 +57,34 @@ final class Coordinator implements AutoCloseable {
     /// older.
     private final Map<Integer, MemberName> promoted = new HashMap<>();
 
-    private @Nullable NodeMetadata reader;
-    private @Nullable Thread registration;
-
     /// @param expiry when the sender stops waiting
-    private record Message(GroupEvent event, Deadline expiry, CountDownLatch done) {}
+    /// @param done one latch for each database
+    private record Message(GroupEvent event, Deadline expiry, List<CountDownLatch> done) {
+        void dismiss() {
+            done.forEach(CountDownLatch::countDown);
+        }
+    }
 
+    /// @param names the databases with the Citus extension
+    /// @param isSetUp whether a database is ready for servers to be added
     Coordinator(
             HaNode node,
             Citus.Databases databases,
-            String database,
+            List<String> names,
+            Predicate<String> isSetUp,
             IntFunction<DistributedConfigStore> stores) {
         this.node = node;
-        metadata = () -> NodeMetadata.open(databases, database);
+        keepers =
+                names.stream()
+                        .map(name ->
+                                new NodeTableKeeper(
+                                        databases,
+                                        name,
+                                        () -> isSetUp.test(name),
+                                        node.time(),
+                                        wakeUps::release))
+                        .toList();
         groups = new Groups(stores, wakeUps::release);
-        differences = new Differences(node.time());
         ownChanges =
                 node.listen(event -> {
                     if (!(event instanceof HaEvent.Decided)) {
@@ -84,26 +94,43 @@ final class Coordinator implements AutoCloseable {
         thread = PlatformThreads.start("citus-coordinator", this::run);
     }
 
-    /// Returns when the event has been processed or its timeout has expired.
+    /// Returns when the event has been processed in all databases, or its timeout has expired.
     void hear(GroupEvent event) throws InterruptedException {
         Message message =
                 new Message(
-                        event, Deadline.after(node.time(), event.timeout()), new CountDownLatch(1));
+                        event,
+                        Deadline.after(node.time(), event.timeout()),
+                        keepers.stream().map(_ -> new CountDownLatch(1)).toList());
         if (inbox.offer(message)) {
             wakeUps.release();
-            boolean _ = message.done().await(event.timeout().toMillis(), TimeUnit.MILLISECONDS);
+            for (CountDownLatch done : message.done()) {
+                boolean _ =
+                        done.await(message.expiry().remaining().toNanos(), TimeUnit.NANOSECONDS);
+            }
         }
     }
 
     List<Problem> problems() {
-        return differences.problems();
+        return keepers.stream().flatMap(keeper -> keeper.problems().stream()).toList();
+    }
+
+    /// Returns the view of a member that is the primary of an initialized group; otherwise null.
+    static @Nullable ClusterView viewOfPrimary(HaStatus status, TimeSource time) {
+        ClusterView own = status.view();
+        boolean leads =
+                status.isLeaderAt(time.nanos())
+                        && status.postgres() instanceof LocalPostgres.Primary
+                        && own != null
+                        && own.systemId() != null;
+        return leads ? own : null;
     }
 
     private void run() {
         try {
             while (true) {
                 cycle();
-                Duration pause = differences.anyIsRecent() ? RETRY_DELAY : timings().loopWait();
+                boolean soon = keepers.stream().anyMatch(NodeTableKeeper::hasRecentDifference);
+                Duration pause = soon ? RETRY_DELAY : timings().loopWait();
                 boolean _ = wakeUps.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
                 wakeUps.drainPermits();
             }
@@ -116,73 +143,67 @@ final class Coordinator implements AutoCloseable {
 
     private void cycle() throws InterruptedException {
         HaStatus status = node.status();
-        ClusterView own = status.view();
-        boolean leads =
-                status.isLeaderAt(node.time().nanos())
-                        && status.postgres() instanceof LocalPostgres.Primary
-                        && own != null
-                        && own.systemId() != null;
-        if (own == null || !leads) {
+        ClusterView own = viewOfPrimary(status, node.time());
+        if (own == null) {
             release();
             return;
         }
-        // A group whose change has just ended is not retried in the same cycle, or a change that
-        // fails at once would be repeated without a pause.
-        Set<Integer> changing = new HashSet<>(handovers.keySet());
-        handovers.values().removeIf(Handover::hasEnded);
+        keepers.forEach(NodeTableKeeper::beginCycle);
         try {
             followEvents();
-            changing.addAll(handovers.keySet());
-            compare(Group.coordinator(own, status.member()), changing);
+            compare(Group.coordinator(own, status.member()));
             // Clients wait for a handover, and its next event would wait for the new connection.
-            if (handovers.isEmpty()) {
+            if (inHandover().findAny().isEmpty()) {
                 groups.probe(readDeadline());
             }
-        } catch (SQLException | IllegalArgumentException e) {
-            differences.failed(Group.COORDINATOR, Errors.text(e));
-            differences.observed(Set.of(Group.COORDINATOR));
-            closeReader();
+        } catch (IllegalArgumentException e) {
+            keepers.forEach(keeper -> keeper.failed(e));
         }
     }
 
     /// A planned stop waits for the handovers of all other groups, and its primary keeps serving
     /// meanwhile. Citus locks the table for each change until it commits, so the group would pause
     /// its queries only to wait, and after the cooldown Citus would terminate the other handover.
+    ///
+    /// A turn covers all databases. Otherwise two groups could each hold one, and wait for the
+    /// other.
     private void followEvents() throws InterruptedException {
         List<Message> arrived = new ArrayList<>();
         inbox.drainTo(arrived);
         for (Message message : arrived) {
-            Handover.Step step = verified(message);
-            if (step != null) {
+            NodeAddress leader = verifiedLeader(message);
+            if (leader != null) {
                 Message superseded = turns.remove(message.event().group());
                 if (superseded != null) {
-                    superseded.done().countDown();
+                    superseded.dismiss();
                 }
                 if (message.event().kind() == GroupEvent.Kind.BEFORE_DEMOTE) {
                     turns.put(message.event().group(), message);
                 } else {
-                    follow(step);
+                    follow(message, leader);
                 }
             }
         }
         for (Message message : List.copyOf(turns.values())) {
-            if (!isTurnTaken(message.event().group())) {
-                turns.remove(message.event().group());
+            int group = message.event().group();
+            if (inHandover().allMatch(other -> other == group)) {
+                turns.remove(group);
                 // The leader may have changed during the wait.
-                Handover.Step step = message.expiry().hasPassed() ? null : verified(message);
-                if (step != null) {
-                    follow(step);
+                NodeAddress leader = message.expiry().hasPassed() ? null : verifiedLeader(message);
+                if (leader != null) {
+                    follow(message, leader);
                 }
             }
         }
     }
 
-    private boolean isTurnTaken(int group) {
-        return handovers.keySet().stream().anyMatch(other -> other != group);
+    private Stream<Integer> inHandover() {
+        return keepers.stream().flatMap(keeper -> keeper.inHandover().stream());
     }
 
-    /// Returns null, and ends the sender's wait, unless the sender is its group's current leader.
-    private Handover.@Nullable Step verified(Message message) throws InterruptedException {
+    /// Returns the sender's address if it is its group's current leader. Otherwise returns null,
+    /// and ends the sender's wait.
+    private @Nullable NodeAddress verifiedLeader(Message message) throws InterruptedException {
         GroupEvent event = message.event();
         ClusterView view = groups.readGroup(event.group(), readDeadline());
         MemberStatus leader = view == null ? null : view.leaderMember();
@@ -191,80 +212,45 @@ final class Coordinator implements AutoCloseable {
                         ? NodeAddress.of(leader.connUrl())
                         : null;
         if (address == null) {
-            message.done().countDown();
-            return null;
+            message.dismiss();
         }
-        return new Handover.Step(event, address, message.done());
+        return address;
     }
 
-    private void follow(Handover.Step step) {
-        int group = step.event().group();
-        if (step.event().kind() == GroupEvent.Kind.AFTER_PROMOTE) {
-            promoted.put(group, step.event().leader());
+    private void follow(Message message, NodeAddress leader) {
+        GroupEvent event = message.event();
+        if (event.kind() == GroupEvent.Kind.AFTER_PROMOTE) {
+            promoted.put(event.group(), event.leader());
         } else {
-            promoted.remove(group);
+            promoted.remove(event.group());
         }
-        start(step);
-    }
-
-    private void start(Handover.Step step) {
-        int group = step.event().group();
-        Handover open = handovers.get(group);
-        if (open == null || !open.offer(step)) {
-            handovers.put(
-                    group,
-                    new Handover(step, metadata, node.time(), differences, wakeUps::release));
+        for (int i = 0; i < keepers.size(); i++) {
+            keepers.get(i).start(new Handover.Step(event, leader, message.done().get(i)));
         }
     }
 
-    /// Starts the changes that the table needs.
-    ///
-    /// @param changing the groups whose primary's row is left alone
-    private void compare(Group own, Set<Integer> changing)
-            throws SQLException, InterruptedException {
-        NodeTable table = reader().read();
-        Set<Integer> known = new HashSet<>(table.groups());
-        known.addAll(promoted.keySet());
+    /// Starts the changes that the tables need. The DCS is read after them, so that no table is
+    /// newer than the leaders with which it is compared.
+    private void compare(Group own) throws InterruptedException {
+        Map<NodeTableKeeper, NodeTable> tables = new LinkedHashMap<>();
+        Set<Integer> known = new HashSet<>(promoted.keySet());
+        for (NodeTableKeeper keeper : keepers) {
+            NodeTable table = keeper.read();
+            if (table != null) {
+                tables.put(keeper, table);
+                known.addAll(table.groups());
+            }
+        }
         List<Group> all = new ArrayList<>(List.of(own));
         groups.refreshAll(known, readDeadline())
                 .forEach((number, view) -> all.add(Group.of(number, view, promoted.get(number))));
-
-        Set<Integer> differing = new HashSet<>();
-        List<Group> unregistered = new ArrayList<>();
-        for (Group group : all) {
-            int number = group.number();
-            NodeAddress primary = group.primary();
-            if (primary != null && !table.promoted(number, primary).isEmpty()) {
-                differing.add(number);
-                if (!changing.contains(number)) {
-                    start(correction(number, primary));
-                }
-            } else if (!table.registration(group).isEmpty()) {
-                differing.add(number);
-                // If Citus would refuse, the attempt is made only to report its error.
-                if (table.isSettled(all) || differences.lasts(number)) {
-                    unregistered.add(group);
-                }
-            }
-        }
-        differences.observed(differing);
-        if (!unregistered.isEmpty()
-                && handovers.isEmpty()
-                && (registration == null || !registration.isAlive())) {
-            registration =
-                    PlatformThreads.start(
-                            "citus-registration",
-                            new Registration(metadata, differences, unregistered));
-        }
+        tables.forEach((keeper, table) -> keeper.update(table, all, this::correction));
     }
 
-    /// The step for a new primary that has sent no event.
-    private Handover.Step correction(int group, NodeAddress primary) {
+    /// The event for a new primary that has sent none.
+    private GroupEvent correction(int group) {
         MemberName self = node.status().member().name();
-        return new Handover.Step(
-                GroupEvent.of(GroupEvent.Kind.AFTER_PROMOTE, group, self, timings()),
-                primary,
-                new CountDownLatch(1));
+        return GroupEvent.of(GroupEvent.Kind.AFTER_PROMOTE, group, self, timings());
     }
 
     private HaTimings timings() {
@@ -275,34 +261,14 @@ final class Coordinator implements AutoCloseable {
         return Deadline.after(node.time(), timings().retryTimeout());
     }
 
-    private NodeMetadata reader() throws SQLException {
-        if (reader == null) {
-            reader = metadata.open();
-        }
-        return reader;
-    }
-
-    private void closeReader() {
-        if (reader != null) {
-            reader.close();
-            reader = null;
-        }
-    }
-
     private void release() {
         List<Message> unanswered = new ArrayList<>(turns.values());
         inbox.drainTo(unanswered);
-        unanswered.forEach(message -> message.done().countDown());
+        unanswered.forEach(Message::dismiss);
         turns.clear();
-        handovers.values().forEach(Handover::close);
-        handovers.clear();
         promoted.clear();
-        if (registration != null) {
-            registration.interrupt();
-        }
-        differences.observed(Set.of());
+        keepers.forEach(NodeTableKeeper::release);
         groups.close();
-        closeReader();
     }
 
     @Override

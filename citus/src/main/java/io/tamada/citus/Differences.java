@@ -19,8 +19,10 @@ final class Differences {
     static final Duration GRACE = Duration.ofSeconds(30);
 
     private final Reconciler rows;
+    private final String database;
 
-    Differences(TimeSource time) {
+    Differences(TimeSource time, String database) {
+        this.database = database;
         rows =
                 new Reconciler(
                         time,
@@ -42,7 +44,8 @@ final class Differences {
 
     private void differs(int group) {
         rows.observed(
-                String.valueOf(group), "could not update group " + group + " in pg_dist_node");
+                String.valueOf(group),
+                "could not update group " + group + " in pg_dist_node of database " + database);
     }
 
     boolean lasts(int group) {

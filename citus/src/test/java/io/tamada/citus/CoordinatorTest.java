@@ -23,6 +23,7 @@ import io.tamada.testkit.internal.NoPeers;
 import io.tamada.testkit.internal.StoreFaults;
 import io.tamada.testkit.internal.StoreNetwork;
 import io.tamada.testkit.internal.Waiter;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,8 +79,36 @@ class CoordinatorTest {
         return new Coordinator(
                 member,
                 database,
-                "shop",
+                List.of("shop"),
+                _ -> true,
                 group -> store(group, "coordinator", StoreNetwork.PERFECT));
+    }
+
+    /// The first of its three databases does not exist.
+    private Coordinator coordinator(
+            HaAgent member, CitusDatabaseInMemory shop, CitusDatabaseInMemory billing) {
+        return new Coordinator(
+                member,
+                name ->
+                        switch (name) {
+                            case "shop" -> shop.open(name);
+                            case "billing" -> billing.open(name);
+                            default -> throw new SQLException("the database does not exist");
+                        },
+                List.of("missing", "shop", "billing"),
+                name -> !name.equals("missing"),
+                group -> store(group, "coordinator", StoreNetwork.PERFECT));
+    }
+
+    private static FutureTask<?> send(
+            Coordinator coordinator, GroupEvent.Kind kind, int group, String leader) {
+        FutureTask<Boolean> sending =
+                new FutureTask<>(() -> {
+                    coordinator.hear(event(kind, group, leader));
+                    return true;
+                });
+        Thread.ofVirtual().start(sending);
+        return sending;
     }
 
     private static CitusDatabaseInMemory database(Row... rows) {
@@ -215,6 +244,51 @@ class CoordinatorTest {
         }
     }
 
+    @Test
+    void aPlannedStopIsAnsweredAfterEveryDatabaseThatExistsHasPausedItsQueries() throws Exception {
+        CitusDatabaseInMemory shop = database(row(1, 0, "c1", true), row(2, 1, "a1", true));
+        CitusDatabaseInMemory billing = database(row(1, 0, "c1", true), row(2, 1, "a1", true));
+        CountDownLatch query = billing.query(2);
+        try (HaAgent c1 = member(0, "c1");
+                HaAgent a1 = member(1, "a1");
+                Coordinator coordinator = coordinator(c1, shop, billing)) {
+            awaitPrimaries(c1, a1);
+            FutureTask<?> stop = send(coordinator, GroupEvent.Kind.BEFORE_DEMOTE, 1, "a1");
+            Eventually.await("shop is paused", () -> shop.calls().contains("update a1-demoted"));
+            Eventually.holdsFor("the stop waits", Duration.ofMillis(300), () -> !stop.isDone());
+            query.countDown();
+            stop.get();
+            coordinator.hear(event(GroupEvent.Kind.AFTER_PROMOTE, 1, "a1"));
+
+            assertThat(List.of(shop.calls(), billing.calls()))
+                    .containsOnly(List.of("update a1-demoted", "update a1", "commit"));
+        }
+    }
+
+    @Test
+    void aPlannedStopPausesNoDatabaseWhileAnotherGroupChangesInOne() throws Exception {
+        CitusDatabaseInMemory shop =
+                database(row(1, 0, "c1", true), row(2, 1, "a2", true), row(3, 2, "b1", true));
+        CitusDatabaseInMemory billing =
+                database(row(1, 0, "c1", true), row(2, 1, "a1", true), row(3, 2, "b1", true));
+        CountDownLatch query = billing.query(2);
+        try (HaAgent c1 = member(0, "c1");
+                HaAgent a2 = member(1, "a2");
+                HaAgent b1 = member(2, "b1");
+                Coordinator coordinator = coordinator(c1, shop, billing)) {
+            awaitPrimaries(c1, a2, b1);
+            Eventually.await("group 1 waits", () -> billing.calls().contains("update a2"));
+            FutureTask<?> stop = send(coordinator, GroupEvent.Kind.BEFORE_DEMOTE, 2, "b1");
+            Eventually.holdsFor(
+                    "shop serves", Duration.ofMillis(300), () -> shop.calls().isEmpty());
+            query.countDown();
+            stop.get();
+
+            assertThat(shop.calls()).containsExactly("update b1-demoted");
+            assertThat(billing.calls()).endsWith("commit", "update b1-demoted");
+        }
+    }
+
     /// Citus would terminate the failover's transaction to get its lock on the table.
     @Test
     void aPlannedStopWaitsForTheFailoverOfAnotherGroup() throws Exception {
@@ -321,7 +395,7 @@ class CoordinatorTest {
     @Test
     void onlyAFailureThatLastsIsAProblem() {
         ManualTime clock = new ManualTime();
-        Differences differences = new Differences(clock);
+        Differences differences = new Differences(clock, "shop");
         differences.observed(Set.of(2));
         differences.failed(2, "b1:5432 is a metadata node, but is out of sync");
         assertThat(differences.problems()).isEmpty();

@@ -342,6 +342,12 @@ final class AgentSettings {
                 local("citus.database", TEXT, "Database in which the Citus extension is installed.")
                         .with(Effect.RESTART)
                         .env("CITUS_DATABASE"),
+                local(
+                                "citus.databases",
+                                LISTING,
+                                "Databases in which the Citus extension is installed; instead of `database`.")
+                        .with(Effect.RESTART)
+                        .env("CITUS_DATABASES"),
                 local(AgentKeys.BOOTSTRAP_METHOD).with(Effect.ONCE),
                 local("bootstrap.initdb", INITDB_OPTIONS, "Options for initdb.").with(Effect.ONCE),
                 local("bootstrap.pg_hba", LISTING, "Lines added to the initial pg_hba.conf.")

@@ -226,14 +226,19 @@ final class CrossChecks {
         }
     }
 
+    /// Without its group, a member would use other DCS keys than its peers, and could be elected as
+    /// a second primary.
     private void citus() {
         ConfigDocument citus = local.document().section("citus");
-        if (!citus.root().isEmpty()
-                && (citus.at("group") == null || citus.at("database") == null)) {
-            findings.invalid(
+        boolean reported =
+                findings.of(Severity.REFUSED).stream().anyMatch(f -> f.path().startsWith("citus."));
+        String problem = reported ? null : CitusSection.problem(citus);
+        if (problem != null) {
+            findings.refuse(
                     place("citus"),
                     "citus",
-                    "requires both group and database; the section is ignored");
+                    problem
+                            + "; correct the section, or remove it if this member is in no Citus group");
         }
     }
 

@@ -31,7 +31,6 @@ record InterpretedValue(@Nullable Object value, @Nullable Severity severity, Str
                     "journal",
                     "tags",
                     "watchdog",
-                    "citus",
                     "bootstrap",
                     "restapi.handshake_timeout",
                     "restapi.max_request_body_size",

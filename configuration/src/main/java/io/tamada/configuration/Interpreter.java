@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Interpreter {
 
     /// Sections for which Patroni tolerates a value that is not a mapping.
-    private static final Set<String> OPTIONAL_SECTIONS =
-            Set.of("citus", "journal", "postgresql.callbacks");
+    private static final Set<String> OPTIONAL_SECTIONS = Set.of("journal", "postgresql.callbacks");
 
     private static final List<String> PARAMETERS = List.of("postgresql", "parameters");
 

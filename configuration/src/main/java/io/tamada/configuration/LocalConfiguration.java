@@ -186,12 +186,17 @@ public final class LocalConfiguration {
         return providers.forSection(section).peers(document().section(section));
     }
 
-    /// Returns the Citus group, or null unless both group and database are set.
+    /// Returns the Citus group; null without Citus.
     public @Nullable Integer citusGroup() {
-        boolean complete = document().at("citus", "database") instanceof String;
-        return complete && document().at("citus", "group") instanceof Number group
+        return !citusDatabases().isEmpty()
+                        && document().at("citus", "group") instanceof Number group
                 ? Integer.valueOf(group.intValue())
                 : null;
+    }
+
+    /// Returns the databases with the Citus extension, without duplicates; empty without Citus.
+    public List<String> citusDatabases() {
+        return CitusSection.databases(document().section("citus"));
     }
 
     public Tags tags() {

@@ -288,14 +288,10 @@ class ValidatorTest {
                 "{use_pg_rewind: true} | {rewind: [dry-run]}                      | option 'dry-run' is reserved by the agent",
                 "{use_pg_rewind: true} | {basebackup: [{host: x}, verbose]}       | option 'host' is reserved by the agent",
                 "[data-checksums,      | [pwfile: /x, data-checksums,             | option 'pwfile' is reserved by the agent",
-                "ttl: 30               | standby_cluster: {primary_slot_name: x}  | no replication source",
-                "tags:                 | citus: {group: 1}                        | requires both group and database"
+                "ttl: 30               | standby_cluster: {primary_slot_name: x}  | no replication source"
             })
     void whatWouldNotDoAsWrittenFailsValidation(String from, String to, String text) {
-        String yaml =
-                from.equals("tags:") ? ShelfConfiguration.COMPLETE + to + "\n" : changed(from, to);
-
-        assertThat(findings(yaml))
+        assertThat(findings(changed(from, to)))
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.INVALID);

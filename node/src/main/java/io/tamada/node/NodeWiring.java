@@ -333,8 +333,7 @@ final class NodeWiring {
         return group == null
                 ? null
                 : new Citus(
-                        new CitusSettings(
-                                group, String.valueOf(local.document().at("citus", "database"))),
+                        new CitusSettings(group, local.citusDatabases()),
                         other -> observer(live.local(), settings, other),
                         database -> postgres.connect(database, CITUS_TIMEOUT),
                         postgresSettings.superuserLogin(),

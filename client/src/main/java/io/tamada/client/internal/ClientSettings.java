@@ -33,7 +33,8 @@ public record ClientSettings(ConfigDocument document, InputNames names) {
     }
 
     public boolean isCitus() {
-        return citusGroup() != null && text("citus", "database") != null;
+        return citusGroup() != null
+                && (text("citus", "database") != null || text("citus", "databases") != null);
     }
 
     HaTimings timings() {

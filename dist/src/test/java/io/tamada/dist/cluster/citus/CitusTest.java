@@ -121,6 +121,49 @@ class CitusTest {
 
     @Test
     @Tag("full")
+    void aDatabaseThatIsAddedToTheListIsCreatedAndFollowsThePrimaries() throws Exception {
+        awaitTable(workers.awaitPrimary());
+        sql("UPDATE pg_dist_authinfo SET authinfo = 'sslcert=own.crt'");
+        for (Cluster group : List.of(workers, coordinators)) {
+            coordinators.ctl(
+                    "pause", Cluster.SCOPE, "--group", group == workers ? "1" : "0", "--wait");
+            for (Member member : group.members()) {
+                member.terminate();
+                member.awaitAgentExit();
+                member.edit("citus: {database: null, databases: [shop, billing, shop]}");
+                member.start();
+            }
+            group.awaitHealthy();
+            coordinators.ctl(
+                    "resume", Cluster.SCOPE, "--group", group == workers ? "1" : "0", "--wait");
+        }
+        Eventually.await("billing has all servers", PATIENCE, () -> nodes("billing").size() == 4);
+
+        Member first = workers.awaitPrimary();
+        Member second = other(workers, first);
+        workers.awaitSynchronousStandby();
+        workers.switchOver(first, second);
+        for (String database : List.of("shop", "billing")) {
+            Eventually.await(
+                    database + " shows the new primary",
+                    PATIENCE,
+                    () -> nodes(database).getOrDefault(second.postgresPort(), UNKNOWN).primary());
+        }
+        assertThat(login(second, "billing")).contains("password=");
+        assertThat(login(coordinators.awaitPrimary(), "shop")).isEqualTo("sslcert=own.crt");
+        assertThat(coordinators.control("", "list").out()).contains("+ Citus cluster: demo");
+    }
+
+    private static String login(Member member, String database) throws SQLException {
+        try (Connection connection = member.connect(database);
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT authinfo FROM pg_dist_authinfo")) {
+            return row.next() ? row.getString(1) : "";
+        }
+    }
+
+    @Test
+    @Tag("full")
     void twoGroupsSwitchOverAtOnceWithoutClientErrors() throws Exception {
         List<Cluster> both = List.of(workers, secondGroup());
         AtomicBoolean over = new AtomicBoolean();
@@ -262,10 +305,14 @@ class CitusTest {
         return nodes().getOrDefault(member.postgresPort(), UNKNOWN);
     }
 
-    /// By port.
     private Map<Integer, Node> nodes() throws SQLException {
+        return nodes("shop");
+    }
+
+    /// By port.
+    private Map<Integer, Node> nodes(String database) throws SQLException {
         Map<Integer, Node> nodes = new TreeMap<>();
-        try (Connection connection = coordinator();
+        try (Connection connection = coordinators.awaitPrimary().connect(database);
                 Statement statement = connection.createStatement();
                 ResultSet rows =
                         statement.executeQuery(
