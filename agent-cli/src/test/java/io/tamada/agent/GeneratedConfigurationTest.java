@@ -1,6 +1,7 @@
 package io.tamada.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.configuration.Findings;
 import io.tamada.configuration.YamlReader;
@@ -137,6 +138,25 @@ class GeneratedConfigurationTest {
 
             assertThat(said(environment, generate)).contains("pg_hba is left out", "UTF-8");
             assertThat(rulesIn(file)).isEqualTo(List.of());
+        }
+    }
+
+    @Test
+    void theEntriesOfPgHostsAreCopied() throws Exception {
+        Path file = directory.resolve("node.yml");
+        String dsn = "host=%s port=%d user=postgres".formatted(directory, port);
+        try (PlainServer server = PlainServer.start(directory, port, "")) {
+            assumeTrue(
+                    Integer.parseInt(server.query("SHOW server_version_num")) >= 190_000,
+                    "the PostgreSQL on the PATH is older than 19");
+            Files.writeString(server.data.resolve("pg_hosts.conf"), "# hosts\n\n* a.crt a.key\n");
+
+            said(environment, "--generate-config", "--dsn", dsn, file.toString());
+
+            assertThat(file)
+                    .content()
+                    .containsPattern("pg_hosts:\\s+- '\\* a.crt a.key'")
+                    .doesNotContain("hosts_file");
         }
     }
 

@@ -184,6 +184,10 @@ final class PostgresSettingsList {
                                 both("postgresql.pg_hba", LISTING, "Lines of pg_hba.conf."),
                                 both("postgresql.pg_ident", LISTING, "Lines of pg_ident.conf."),
                                 both(
+                                        "postgresql.pg_hosts",
+                                        LISTING,
+                                        "Lines of pg_hosts.conf; PostgreSQL 19 and later."),
+                                both(
                                         "postgresql.custom_conf",
                                         OPTIONAL_FILE,
                                         "File included instead of the original postgresql.conf."),
@@ -216,6 +220,11 @@ final class PostgresSettingsList {
                             "postgresql.pg_ident_" + role,
                             LISTING,
                             "Lines of pg_ident.conf while the role is " + role + "."));
+            all.add(
+                    both(
+                            "postgresql.pg_hosts_" + role,
+                            LISTING,
+                            "Lines of pg_hosts.conf while the role is " + role + "."));
         }
         return all;
     }

@@ -41,7 +41,8 @@ record RunningServer(
                     "data_directory",
                     "config_file",
                     "hba_file",
-                    "ident_file");
+                    "ident_file",
+                    "hosts_file");
 
     RunningServer {
         parameters = Map.copyOf(parameters);

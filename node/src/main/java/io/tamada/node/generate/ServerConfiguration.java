@@ -45,7 +45,8 @@ record ServerConfiguration(
                     "data_directory",
                     "config_file",
                     "hba_file",
-                    "ident_file");
+                    "ident_file",
+                    "hosts_file");
 
     private static final List<String> CONNECTION_OPTIONS =
             List.of("username", "password", "sslmode", "sslcert", "sslkey", "sslrootcert");
@@ -86,7 +87,11 @@ record ServerConfiguration(
         section.put("listen", (listen.isBlank() ? "localhost" : listen) + ":" + value("port"));
         section.put("connect_address", own.ip() + ":" + value("port"));
         section.put("authentication", authentication());
-        for (String kind : List.of("hba", "ident")) {
+        for (String kind : List.of("hba", "ident", "hosts")) {
+            if (!server.parameters().containsKey(kind + "_file")) {
+                // PostgreSQL has pg_hosts.conf from version 19 on.
+                continue;
+            }
             Path rules = Path.of(value(kind + "_file"));
             if (directory != null && rules.equals(directory.resolve("pg_" + kind + ".conf"))) {
                 List<String> lines = entries(rules, kind);

@@ -24,7 +24,7 @@ public final class ConfigPlan {
     /// An earlier value of these could weaken access control, encryption, archiving or durability.
     private static final Pattern PROTECTED =
             Pattern.compile(
-                    "hba_file|ident_file|config_file|data_directory|unix_socket_(group|permissions)|ssl.*"
+                    "(hba|ident|hosts|config)_file|data_directory|unix_socket_(group|permissions)|ssl.*"
                             + "|archive_.*|data_sync_retry|wal_log_hints|recovery_.*");
 
     private ConfigPlan() {}

@@ -11,6 +11,7 @@ import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
+import io.tamada.pg.settings.RoleVariants;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
@@ -95,6 +96,7 @@ final class ConfigWriter {
         state.wrote(recovery == null ? null : recovery.parameters().get("primary_conninfo"));
         markForReload(files.writeHba(config.hba(), parameters));
         markForReload(files.writeIdent(config.ident(), parameters));
+        writeHosts(content);
         written = content;
         List<Path> own = new ArrayList<>(List.of(files.conf()));
         if (config.hba() != null) {
@@ -103,7 +105,28 @@ final class ConfigWriter {
         if (config.ident() != null) {
             own.add(files.ident());
         }
+        if (config.hosts() != null) {
+            own.add(files.hosts());
+        }
         installed = InstalledFiles.of(own);
+    }
+
+    /// The setting may be meant for the version after an upgrade, so it raises no alarm before.
+    private void writeHosts(Content content) throws IOException {
+        Content before = written;
+        if (ServerConfig.hasHostsFile(content.version())) {
+            markForReload(
+                    files.writeHosts(content.choice().config().hosts(), content.parameters()));
+        } else if (namesHosts(content) && (before == null || !namesHosts(before))) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "postgresql.pg_hosts is ignored, because it needs PostgreSQL 19 or later");
+        }
+    }
+
+    private static boolean namesHosts(Content content) {
+        RoleVariants<List<String>> hosts = content.settings().hosts;
+        return !hosts.byRole().isEmpty() || (hosts.base() != null && !hosts.base().isEmpty());
     }
 
     /// Writes what makes the server recover or not, and removes the recovery settings of `ALTER

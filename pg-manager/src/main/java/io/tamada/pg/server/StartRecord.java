@@ -121,6 +121,7 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
         tree.put("parameters", config.parameters());
         tree.put(ServerConfig.HBA, config.hba());
         tree.put(ServerConfig.IDENT, config.ident());
+        tree.put(ServerConfig.HOSTS, config.hosts());
         tree.put(ServerConfig.CUSTOM_CONF, config.customConf());
         return tree;
     }
@@ -134,6 +135,7 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
                 parameters,
                 lines(tree.at(ServerConfig.HBA)),
                 lines(tree.at(ServerConfig.IDENT)),
+                lines(tree.at(ServerConfig.HOSTS)),
                 tree.at(ServerConfig.CUSTOM_CONF) instanceof String file ? file : null);
     }
 

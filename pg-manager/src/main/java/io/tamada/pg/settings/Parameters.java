@@ -75,7 +75,7 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
         convertWalKeep(p, version);
         control(p, settings, version, problems);
         // The server would resolve relative paths against its initial working directory.
-        for (String file : List.of("hba_file", "ident_file")) {
+        for (String file : List.of("hba_file", "ident_file", "hosts_file")) {
             p.computeIfPresent(file, (_, path) -> settings.configDir.resolve(path).toString());
         }
         return new Parameters(p, PendingRestart.NONE, problems);

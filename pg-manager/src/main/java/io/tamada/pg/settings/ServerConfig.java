@@ -1,6 +1,7 @@
 package io.tamada.pg.settings;
 
 import io.tamada.ha.model.MemberRole;
+import io.tamada.pg.sql.PgVersion;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -14,25 +15,28 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What the user has configured for the server's files in one role. It is tried, held back and
-/// restored by setting: a parameter, [#HBA], [#IDENT] or [#CUSTOM_CONF]. What the policy orders,
-/// such as the replication source and the synchronous standbys, is not part of it and is never held
-/// back.
+/// restored by setting: a parameter, [#HBA], [#IDENT], [#HOSTS] or [#CUSTOM_CONF]. What the policy
+/// orders, such as the replication source and the synchronous standbys, is not part of it and is
+/// never held back.
 ///
 /// @param hba null if the agent leaves the file as it is
 /// @param ident likewise
+/// @param hosts likewise; always null before PostgreSQL 19
 /// @param customConf the file to include; null for the base file
 public record ServerConfig(
         Map<String, String> parameters,
         @Nullable List<String> hba,
         @Nullable List<String> ident,
+        @Nullable List<String> hosts,
         @Nullable String customConf) {
 
     public static final String HBA = "pg_hba";
     public static final String IDENT = "pg_ident";
+    public static final String HOSTS = "pg_hosts";
 
     public static final String CUSTOM_CONF = "custom_conf";
 
-    private static final Set<String> OTHER_SETTINGS = Set.of(HBA, IDENT, CUSTOM_CONF);
+    private static final Set<String> OTHER_SETTINGS = Set.of(HBA, IDENT, HOSTS, CUSTOM_CONF);
 
     /// The member publishes its address, so a server with an earlier one would be unreachable. The
     /// files may show values of the others that the agent chose, not the user.
@@ -51,13 +55,21 @@ public record ServerConfig(
         parameters = Collections.unmodifiableMap(sorted);
         hba = hba == null || hba.isEmpty() ? null : List.copyOf(hba);
         ident = ident == null || ident.isEmpty() ? null : List.copyOf(ident);
+        hosts = hosts == null || hosts.isEmpty() ? null : List.copyOf(hosts);
     }
 
-    public static ServerConfig of(Parameters parameters, ServerSettings settings, MemberRole role) {
+    /// Whether this version reads `pg_hosts.conf`.
+    public static boolean hasHostsFile(PgVersion version) {
+        return version.atLeast(190_000);
+    }
+
+    public static ServerConfig of(
+            Parameters parameters, ServerSettings settings, PgVersion version, MemberRole role) {
         return new ServerConfig(
                 parameters.values(),
                 settings.hba.replacing(role),
                 settings.ident.replacing(role),
+                hasHostsFile(version) ? settings.hosts.replacing(role) : null,
                 settings.customConf);
     }
 
@@ -75,6 +87,7 @@ public record ServerConfig(
         return switch (setting) {
             case HBA -> hba;
             case IDENT -> ident;
+            case HOSTS -> hosts;
             case CUSTOM_CONF -> customConf;
             default -> parameters.get(setting);
         };
@@ -89,6 +102,7 @@ public record ServerConfig(
                 values,
                 settings.contains(HBA) ? from.hba : hba,
                 settings.contains(IDENT) ? from.ident : ident,
+                settings.contains(HOSTS) ? from.hosts : hosts,
                 settings.contains(CUSTOM_CONF) ? from.customConf : customConf);
     }
 
@@ -99,7 +113,7 @@ public record ServerConfig(
 
     /// Returns a copy with no other parameters than these.
     public ServerConfig withOnly(Map<String, String> values) {
-        return new ServerConfig(values, hba, ident, customConf);
+        return new ServerConfig(values, hba, ident, hosts, customConf);
     }
 
     static boolean isParameter(String setting) {

@@ -67,6 +67,7 @@ public final class ServerSettings {
     public final RoleVariants<Map<String, String>> parameters;
     public final RoleVariants<List<String>> hba;
     public final RoleVariants<List<String>> ident;
+    public final RoleVariants<List<String>> hosts;
     public final Map<String, String> recoveryConf;
     public final List<ReplicaMethod> replicaMethods;
     public final Map<String, ReplicaMethod> namedMethods;
@@ -150,6 +151,7 @@ public final class ServerSettings {
         parameters = RoleVariants.of("parameters", key -> tree.has(key) ? tree.texts(key) : null);
         hba = RoleVariants.of("pg_hba", tree::lines);
         ident = RoleVariants.of("pg_ident", tree::lines);
+        hosts = RoleVariants.of("pg_hosts", tree::lines);
         recoveryConf = tree.texts("recovery_conf");
         String methodsKey =
                 tree.has("create_replica_methods")

@@ -39,6 +39,7 @@ class ConfigPlanTest {
                         .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])),
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -88,6 +88,11 @@ public final class ConfigFiles {
         return settings.get().configDir.resolve("pg_ident.conf");
     }
 
+    /// PostgreSQL 19 and later read this file.
+    public Path hosts() {
+        return settings.get().configDir.resolve("pg_hosts.conf");
+    }
+
     /// Writes `postgresql.conf`.
     ///
     /// @param recovery the recovery settings to append on PostgreSQL 12 and later; null for none
@@ -120,6 +125,9 @@ public final class ConfigFiles {
         }
         if (!parameters.values().containsKey("ident_file")) {
             line(text, "ident_file", ident().toString());
+        }
+        if (ServerConfig.hasHostsFile(version) && !parameters.values().containsKey("hosts_file")) {
+            line(text, "hosts_file", hosts().toString());
         }
         if (recovery != null && version.atLeast(120_000)) {
             text.append("\n# recovery\n");
@@ -244,10 +252,12 @@ public final class ConfigFiles {
         values.keySet().removeAll(RecoverySettings.NAMES);
         values.remove("hba_file", hba().toString());
         values.remove("ident_file", ident().toString());
+        values.remove("hosts_file", hosts().toString());
         return new ServerConfig(
                 values,
                 ownLines(hba()),
                 ownLines(ident()),
+                ownLines(hosts()),
                 baseConf().getFileName().toString().equals(included) ? null : included);
     }
 
@@ -275,6 +285,13 @@ public final class ConfigFiles {
         return config.hba() == null || !file.equals(hba())
                 ? accessLines(file)
                 : String.join("\n", config.hba()).lines().toList();
+    }
+
+    /// Returns the lines that `pg_hosts.conf` would have with this configuration.
+    public List<String> effectiveHosts(ServerConfig config) {
+        return config.hosts() == null
+                ? accessLines(hosts())
+                : String.join("\n", config.hosts()).lines().toList();
     }
 
     private static @Nullable List<String> ownLines(Path file) {
@@ -331,9 +348,21 @@ public final class ConfigFiles {
     /// Writes `pg_ident.conf` if the agent manages it.
     public boolean writeIdent(@Nullable List<String> lines, Parameters parameters)
             throws IOException {
-        boolean changed = writeList(ident(), "ident_file", lines, parameters);
-        if (!Files.exists(ident())) {
-            write(ident(), "");
+        return writeListOrCreate(ident(), "ident_file", lines, parameters);
+    }
+
+    /// Writes `pg_hosts.conf` if the agent manages it.
+    public boolean writeHosts(@Nullable List<String> lines, Parameters parameters)
+            throws IOException {
+        return writeListOrCreate(hosts(), "hosts_file", lines, parameters);
+    }
+
+    private boolean writeListOrCreate(
+            Path file, String parameter, @Nullable List<String> lines, Parameters parameters)
+            throws IOException {
+        boolean changed = writeList(file, parameter, lines, parameters);
+        if (!Files.exists(file)) {
+            write(file, "");
         }
         return changed;
     }
@@ -530,7 +559,7 @@ public final class ConfigFiles {
 
     private Map<Path, Path> backups() {
         Map<Path, Path> result = new TreeMap<>();
-        List<Path> files = new ArrayList<>(List.of(conf(), hba(), ident()));
+        List<Path> files = new ArrayList<>(List.of(conf(), hba(), ident(), hosts()));
         if (settings.get().customConf == null) {
             files.add(baseConf());
         }
@@ -569,6 +598,7 @@ public final class ConfigFiles {
         boolean secret =
                 file.equals(hba())
                         || file.equals(ident())
+                        || file.equals(hosts())
                         || SECRET.matcher(new String(content, StandardCharsets.ISO_8859_1)).find();
         return secret ? PRIVATE : PUBLIC;
     }

@@ -45,7 +45,7 @@ record Candidate(
                     }
                 });
         return new Candidate(
-                ServerConfig.of(parameters, settings, role),
+                ServerConfig.of(parameters, settings, version, role),
                 parameters.problems(),
                 unusable,
                 RecoverySettings.commands(settings, cluster));

@@ -134,6 +134,13 @@ final class TrialStart {
                         "data_directory=" + directory,
                         "hba_file=" + hba,
                         "ident_file=" + ident));
+        if (ServerConfig.hasHostsFile(version)) {
+            List<String> hosts =
+                    files.effectiveHosts(config).stream()
+                            .map(line -> HostsLine.withPathsFrom(data.root(), line))
+                            .toList();
+            options.add("hosts_file=" + rules(files.hosts(), "hosts_file", hosts, config));
+        }
         if (!version.atLeast(150_000)) {
             options.add("stats_temp_directory=pg_stat_tmp");
         }

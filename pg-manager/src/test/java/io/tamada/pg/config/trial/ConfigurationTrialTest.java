@@ -95,6 +95,34 @@ class ConfigurationTrialTest extends ServerFixture {
         severalMistakesAtOnce(running(settings));
     }
 
+    @Test
+    @Tag("full")
+    void hostNamesGetTheirCertificatesAndAMissingOneIsRejected() throws Exception {
+        TestServer one = running(new HashMap<>(UnpackedServer.settings("19")));
+        Path file = one.data().resolve("pg_hosts.conf");
+        Path key = Certificates.authority(one.data().resolve("tls")).sign("db", "localhost").key();
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        Map<String, String> tls = Map.of("ssl", "on", "ssl_sni", "on");
+        one.section.put("pg_hosts", List.of("other.example tls/db.crt tls/db.key"));
+        one.section.put("pg_hosts_primary", List.of("* tls/db.crt tls/db.key"));
+        change(one, tls);
+
+        assertThat(alarms(one, "configuration_rejected")).isEmpty();
+        assertThat(pending(one)).isEmpty();
+        assertThat(file).content().contains("* tls/db.crt tls/db.key").doesNotContain("other");
+        one.succeed(RESTART);
+        assertThat(one.sql("SHOW ssl")).isEqualTo("on");
+        assertThat(one.data().resolve("pg_hosts.conf.backup")).hasSameTextualContentAs(file);
+
+        one.section.put("pg_hosts_primary", List.of("* none.crt none.key"));
+        change(one, tls);
+        assertThat(alarms(one, "configuration_rejected"))
+                .singleElement()
+                .asString()
+                .contains("postgresql.pg_hosts", "none.crt");
+        assertThat(file).content().contains("* tls/db.crt");
+    }
+
     private void severalMistakesAtOnce(TestServer one) throws IOException {
         long server = one.postmasterPid();
         String rules = Files.readString(one.data().resolve("pg_hba.conf"));
@@ -533,7 +561,7 @@ class ConfigurationTrialTest extends ServerFixture {
         Path programs = Path.of(String.valueOf(UnpackedServer.settings("18").get("bin_dir")));
         ServerSettings other = running(Map.of()).site().settings.withBinDir(programs);
         PgVersion version = new Binaries(() -> other).version(new CommandRunner());
-        ServerConfig plain = new ServerConfig(Map.of(), null, null, null);
+        ServerConfig plain = new ServerConfig(Map.of(), null, null, null, null);
 
         assertThat(TrialStart.run(other, version, plain, true))
                 .isInstanceOf(TrialOutcome.Passed.class);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServerParameters {
 
     static final Set<String> STARTUP_ONLY = Set.of("shared_buffers", "archive_mode");
-    static final ServerConfig EMPTY = new ServerConfig(Map.of(), null, null, null);
+    static final ServerConfig EMPTY = new ServerConfig(Map.of(), null, null, null, null);
 
     private static final Map<String, String> DEFAULTS =
             Map.of(

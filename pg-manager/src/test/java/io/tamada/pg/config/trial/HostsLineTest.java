@@ -1,0 +1,25 @@
+package io.tamada.pg.config.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HostsLineTest {
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    * a.crt /b.key                  | * "/data/a.crt" /b.key
+                    a, b "c d.crt" e.key "" "cat f" | a, b "/data/c d.crt" "/data/e.key" "" "cat f"
+                    a /b /c tls/ca.crt command on   | a /b /c "/data/tls/ca.crt" command on
+                    a /b /c # a comment             | a /b /c # a comment
+                    include more.conf               | include more.conf
+                    """)
+    void onlyRelativeFilesGetTheDataDirectory(String line, String expected) {
+        assertThat(HostsLine.withPathsFrom(Path.of("/data"), line)).isEqualTo(expected);
+    }
+}
