@@ -51,8 +51,14 @@ abstract class EtcdProvider implements DcsProvider {
 
     @Override
     public final DistributedConfigStore open(Context context) {
+        EtcdSettings settings = EtcdSettings.of(section, context.settings());
+        String weakened = settings.weakenedVerification();
+        if (weakened != null && context.member() != null) {
+            System.getLogger(EtcdProvider.class.getName())
+                    .log(System.Logger.Level.WARNING, "{0}.{1}", section, weakened);
+        }
         return open(
-                EtcdSettings.of(section, context.settings()),
+                settings,
                 KeyPaths.of(context.namespace(), context.scope(), context.group()),
                 context);
     }

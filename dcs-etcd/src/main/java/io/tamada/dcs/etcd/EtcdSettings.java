@@ -1,6 +1,7 @@
 package io.tamada.dcs.etcd;
 
 import io.tamada.dcs.internal.StoreSection;
+import io.tamada.dcs.tls.NameCheck;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
@@ -35,6 +36,26 @@ record EtcdSettings(
                             Kind.FLAG,
                             "Whether the configured servers are proxies. Disables discovery of other servers.")
                     .or("false");
+
+    private static final StoreSetting VERIFY =
+            StoreSetting.of(
+                            "verify",
+                            Kind.FLAG,
+                            "Whether the servers' certificates are verified. Without that, anyone on the network can pose as the DCS.")
+                    .or("true");
+
+    private static final StoreSetting VERIFY_HOSTNAME =
+            StoreSetting.of(
+                            "verify_hostname",
+                            Kind.FLAG,
+                            "Whether a server's certificate must name its host. If not, only the chain is verified.")
+                    .or("true");
+
+    private static final StoreSetting COMMON_NAME =
+            StoreSetting.of(
+                    "hostname_checks_common_name",
+                    Kind.FLAG,
+                    "Whether the Common Name of a certificate without DNS or IP alternative names can match the host name. If unset, it can unless there is a DNS alternative name.");
 
     static final List<StoreSetting> DESCRIBED =
             List.of(
@@ -75,6 +96,9 @@ record EtcdSettings(
                             "cacert",
                             Kind.TEXT,
                             "CA certificate file for verifying the servers. Defaults to the Java runtime's trust store."),
+                    VERIFY,
+                    VERIFY_HOSTNAME,
+                    COMMON_NAME,
                     StoreSetting.of("cert", Kind.TEXT, "Client certificate file in PEM format."),
                     StoreSetting.of(
                             "key", Kind.TEXT, "Client private key file in PEM format (PKCS 8)."),
@@ -97,6 +121,22 @@ record EtcdSettings(
 
     EtcdSettings {
         endpoints = List.copyOf(endpoints);
+    }
+
+    /// Names the setting that weakens the verification of the servers; null if none does.
+    @Nullable String weakenedVerification() {
+        if (tls == null) {
+            return null;
+        }
+        if (!tls.verifies()) {
+            return "verify is false: the servers' certificates are not verified";
+        }
+        return switch (tls.names()) {
+            case NONE -> "verify_hostname is false: any certificate of a trusted CA is accepted";
+            case COMMON_NAME_IF_ALONE ->
+                    "hostname_checks_common_name is true: a certificate needs no alternative name";
+            case DEFAULT, ALTERNATIVE_NAME -> null;
+        };
     }
 
     /// A user name and password. The password is never printed.
@@ -132,7 +172,7 @@ record EtcdSettings(
                     endpoints,
                     records,
                     proxy == null && !section.flagOf(USE_PROXIES),
-                    records == null ? tls(url) : section.tls(true),
+                    records == null ? tls(url) : tls(),
                     login(url));
         }
 
@@ -183,7 +223,23 @@ record EtcdSettings(
                     && !Set.of("http", "https").contains(protocol.toLowerCase(Locale.ROOT))) {
                 throw section.wrong("protocol", "'" + protocol + "' is not http or https");
             }
-            return encrypted ? section.tls(true) : null;
+            return encrypted ? tls() : null;
+        }
+
+        private PemTls tls() {
+            return section.tls(section.flagOf(VERIFY)).with(nameCheck());
+        }
+
+        private NameCheck nameCheck() {
+            if (!section.flagOf(VERIFY_HOSTNAME)) {
+                return NameCheck.NONE;
+            }
+            if (section.at(COMMON_NAME.name()) == null) {
+                return NameCheck.DEFAULT;
+            }
+            return section.flagOf(COMMON_NAME)
+                    ? NameCheck.COMMON_NAME_IF_ALONE
+                    : NameCheck.ALTERNATIVE_NAME;
         }
 
         /// Credentials in the URL take precedence.

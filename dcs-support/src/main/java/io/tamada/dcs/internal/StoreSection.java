@@ -130,6 +130,10 @@ public record StoreSection(String name, ConfigDocument settings) {
             throw wrong("cert", "is required when key is set");
         }
         return new PemTls(
-                name, file("cacert"), certificate, key == null ? certificate : key, verifies);
+                name,
+                verifies ? file("cacert") : null,
+                certificate,
+                key == null ? certificate : key,
+                verifies);
     }
 }

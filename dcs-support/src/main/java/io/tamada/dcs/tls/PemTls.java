@@ -19,12 +19,28 @@ import org.jspecify.annotations.Nullable;
 /// @param certificate the client certificate; null for none
 /// @param key the unencrypted private key; null for none
 /// @param verifies false to skip verification of the server certificate
+/// @param names how the server's name is verified, if it is
 public record PemTls(
         String section,
         @Nullable Path ca,
         @Nullable Path certificate,
         @Nullable Path key,
-        boolean verifies) {
+        boolean verifies,
+        NameCheck names) {
+
+    /// Uses Java's check of the server's name.
+    public PemTls(
+            String section,
+            @Nullable Path ca,
+            @Nullable Path certificate,
+            @Nullable Path key,
+            boolean verifies) {
+        this(section, ca, certificate, key, verifies, NameCheck.DEFAULT);
+    }
+
+    public PemTls with(NameCheck check) {
+        return new PemTls(section, ca, certificate, key, verifies, check);
+    }
 
     /// Creates a context from the current content of the files.
     ///
@@ -81,6 +97,6 @@ public record PemTls(
     ///
     /// @throws IOException if a file is unusable; the message gives the file and the reason
     public X509ExtendedTrustManager trustManager() throws IOException {
-        return verifies ? TlsManagers.trustManager(ca) : TlsManagers.lenient(null);
+        return verifies ? names.applyTo(TlsManagers.trustManager(ca)) : TlsManagers.lenient(null);
     }
 }

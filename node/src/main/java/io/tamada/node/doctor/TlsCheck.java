@@ -34,7 +34,7 @@ final class TlsCheck implements Check {
 
     private static void check(DiagnosticContext context, TlsFiles files, List<Diagnosis> found) {
         String ca = context.text(files.section(), files.ca());
-        if (ca != null && !ca.isBlank()) {
+        if (ca != null && !ca.isBlank() && context.local().flag(true, files.section(), "verify")) {
             certificates(context, files, files.ca(), ca, found);
         }
         String cert = context.text(files.section(), files.cert());

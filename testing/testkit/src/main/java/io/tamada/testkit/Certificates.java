@@ -84,6 +84,11 @@ public final class Certificates {
                 CertificateIssuer.alternativeName(address));
     }
 
+    /// Signs a certificate that has a common name, but no alternative name.
+    public Signed signCommonName(String name) throws IOException, InterruptedException {
+        return signed(name, ecKeys(), CLOCK_SKEW, new byte[0]);
+    }
+
     /// Signs a certificate that has already expired.
     public Signed signExpired(String name) throws IOException, InterruptedException {
         return signed(name, ecKeys(), Duration.ofDays(20), new byte[0]);
