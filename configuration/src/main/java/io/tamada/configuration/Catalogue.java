@@ -35,6 +35,7 @@ public final class Catalogue {
         /// Returns true if user-defined keys are allowed here.
         boolean isOpen() {
             return setting != null
+                    && !setting.name().equals("standby_cluster")
                     && (setting.type() instanceof ValueType.Mapping
                             || setting.type() instanceof ValueType.Anything);
         }

@@ -38,6 +38,7 @@ public final class ConfigurationReference {
 
             Every variable also accepts the prefix `TAMADA_` instead of `PATRONI_`. If both are set to different values, the
             `TAMADA_` variable is used and a warning names the other. An empty variable is treated as unset.
+            A list can be written without its brackets: `a,b`, or `'[::1]:2379','[::1]:2381'`.
 
             If no file is specified, `PATRONI_CONFIGURATION` can hold a complete YAML document. The other variables are then ignored.
 
@@ -63,13 +64,16 @@ public final class ConfigurationReference {
 
             | Input | Start and reload | `--validate-config` |
             |---|---|---|
-            | An unknown or misplaced key | Warning | Warning |
+            | An unknown or misplaced key; an unknown variable | Warning | Warning |
             | A key that resembles a known one; a misindented section; an empty value; the section of an unused DCS | Warning; it is ignored | Error |
-            | An invalid value in `log`, `journal`, `tags`, `watchdog`, `citus` or `bootstrap`, for a boolean, or for a tuning setting | Warning that names the value used instead | Error |
-            | A variable that cannot be converted, unless it restricts access to the REST API | Warning; the file's value is used | Error |
+            | An invalid value in `log`, `journal`, `tags`, `watchdog` or `bootstrap`, for a boolean, or for a tuning setting | Warning that names the value used instead | Error |
+            | A variable that cannot be converted, unless it restricts access to the REST API or belongs to `citus` | Warning; the file's value is used | Error |
             | A file that does not exist, when the environment holds a complete configuration | Warning | Error |
             | A directory or a TLS file of the DCS that is needed and does not exist yet | Error | Warning |
-            | A missing required setting; an invalid address, path, credential or DCS setting; a password left as `#FIXME` | Error | Error |
+            | A missing required setting; an invalid address, path, credential or DCS setting; an unusable `citus` section; a password left as `#FIXME` | Error | Error |
+
+            The log and both `doctor` commands also warn of an unknown key in the dynamic configuration in the DCS. `--validate-config` does not
+            connect to the DCS, and checks the copy in the data directory, `patroni.dynamic.json`.
 
             ## Syntax and limits
 
@@ -78,6 +82,7 @@ public final class ConfigurationReference {
 
             Scalars are parsed as in PyYAML: `on`, `off`, `yes` and `no` are booleans,
             `0640` is octal, `1:30` is 90, and `4711e23` is a string. Quote a password that looks like a number or a boolean.
+            A boolean setting also accepts `of`, and any beginning of `true`, `yes`, `false` or `no`.
             A PostgreSQL user name or password must not contain a line break: no cluster is initialized with one, and an existing member warns.
             In an address, the port follows the last colon: `::1:5432` is `[::1]:5432`.
 

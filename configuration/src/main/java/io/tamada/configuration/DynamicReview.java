@@ -18,6 +18,8 @@ public record DynamicReview(List<String> problems, List<String> notes) {
 
     private static final Catalogue CATALOGUE = new Catalogue(Map.of());
     private static final String PREFIX = String.join(".", Catalogue.FIRST_DYNAMIC) + ".";
+    private static final List<String> METHOD_KEYS =
+            List.of("command", "no_params", "no_leader", "keep_data");
 
     public DynamicReview {
         problems = List.copyOf(problems);
@@ -43,19 +45,48 @@ public record DynamicReview(List<String> problems, List<String> notes) {
                                 .add((String.join(".", path) + ": " + text).replace(PREFIX, ""));
         var _ = Interpreter.dynamic(CATALOGUE, document, report);
         checkOtherValues(document, report);
+        checkKeys(document, List.of())
+                .forEach(
+                        found -> report.add(found.severity(), List.of(found.path()), found.text()));
+        return new DynamicReview(problems, notes);
+    }
+
+    /// Returns a message for each key of a stored configuration that has no effect, because it is
+    /// unknown or misplaced.
+    public static List<String> ignoredKeys(ConfigDocument stored) {
+        return checkKeys(stored, replicaMethods(stored)).stream()
+                .map(found -> (found.path() + ": " + found.text()).replace(PREFIX, ""))
+                .map(text -> text.replaceAll("\\p{Cntrl}+", " "))
+                .toList();
+    }
+
+    /// A member's local configuration can name a method that is defined here.
+    private static List<String> replicaMethods(ConfigDocument stored) {
+        return stored.section("postgresql").root().entrySet().stream()
+                .filter(entry ->
+                        entry.getValue() instanceof Map<?, ?> section
+                                && METHOD_KEYS.stream().anyMatch(section::containsKey))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /// @param methods the names of replica creation methods besides those that the document lists
+    private static List<Finding> checkKeys(ConfigDocument document, List<String> methods) {
         // The validator knows the dynamic configuration by its place in the local file.
         ConfigDocument placed =
-                ConfigDocument.of(Map.of("bootstrap", Map.of("dcs", document.root())));
+                ConfigDocument.of(
+                        Map.of(
+                                "bootstrap",
+                                Map.of("dcs", document.root()),
+                                "postgresql",
+                                Map.of("create_replica_methods", methods)));
         Findings keys = new Findings();
         new Validator(
                         CATALOGUE,
                         new PlacedDocument(Place.of("the dynamic configuration"), placed, Map.of()),
                         keys)
                 .checkDynamic();
-        keys.all()
-                .forEach(
-                        found -> report.add(found.severity(), List.of(found.path()), found.text()));
-        return new DynamicReview(problems, notes);
+        return keys.all();
     }
 
     /// Checks the types of the values about which the cluster's own parser says nothing.

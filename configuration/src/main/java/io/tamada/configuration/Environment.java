@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Settings from `PATRONI_*` and `TAMADA_*` environment variables. `TAMADA_*` takes precedence.
@@ -24,9 +25,17 @@ public final class Environment {
 
     private static final List<String> PREFIXES = List.of("PATRONI_", "TAMADA_");
 
-    /// `TAMADA_*` variables that are not settings.
-    private static final Set<String> NO_SETTINGS =
-            Set.of("TAMADA_JAVA_OPTS", "TAMADA_START_CACHE", "TAMADA_HOME");
+    /// The variables of the launcher, and of the demo and the tests, which are not settings.
+    private static final Pattern NO_SETTING =
+            Pattern.compile(
+                    "TAMADA_(JAVA_OPTS|START_CACHE|HOME|NEW_BIN_DIR|SERVERS|RELEASES|TIER|(CHAOS|CHECK|SIMULATOR|TEST)_.*)");
+
+    /// Kubernetes sets variables for every Service in every container. For example, a Service named
+    /// `patroni-etcd` produces `PATRONI_ETCD_SERVICE_HOST` and `PATRONI_ETCD_PORT_2379_TCP`.
+    private static final Pattern SERVICE_VARIABLE =
+            Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_\\d+_(TCP|UDP|SCTP)(_.*)?)");
+
+    private static final Pattern QUOTED = Pattern.compile("'[^']*'|\"[^\"]*\"");
 
     /// Legacy names, and names that Patroni documents but does not read.
     private static final Map<String, String> ALIASES =
@@ -36,8 +45,12 @@ public final class Environment {
                     "LOG_DATEFMT", "LOG_DATEFORMAT",
                     "POSTGRESQL_BIN_IS_READY", "POSTGRESQL_BIN_PG_ISREADY");
 
-    private static final Set<String> RESTRICTING =
+    /// The file's value must not replace these, because they restrict access or choose the DCS
+    /// keys.
+    private static final Set<String> NEVER_IGNORED =
             Set.of(
+                    "citus.group",
+                    "citus.databases",
                     "restapi.allowlist",
                     "restapi.allowlist_include_members",
                     "restapi.authenticate_reads");
@@ -95,16 +108,11 @@ public final class Environment {
         Map<List<String>, Spot> spots = new HashMap<>();
         for (String prefix : PREFIXES) {
             variables.forEach((variable, text) -> {
-                if (variable.startsWith(prefix)
-                        && !text.isEmpty()
-                        && !isServiceLink(variable, text)
-                        && !NO_SETTINGS.contains(variable)) {
-                    String name = variable.substring(prefix.length());
-                    Setting setting = known.get(ALIASES.getOrDefault(name, name));
-                    if (setting == null) {
-                        unknown(prefix, name, findings);
-                        return;
-                    }
+                Setting setting =
+                        isGiven(prefix, variable, text)
+                                ? setting(variable.substring(prefix.length()))
+                                : null;
+                if (setting != null) {
                     if (Input.isGarbled(text)) {
                         garbled(variable, setting, findings);
                         return;
@@ -118,6 +126,7 @@ public final class Environment {
                 }
             });
         }
+        warnAboutUnknown(findings);
         warnAboutConflicts(findings);
         dropCredentialsAlone(root, under);
         return new PlacedDocument(Place.of("the environment"), ConfigDocument.of(root), spots);
@@ -133,10 +142,16 @@ public final class Environment {
         }
     }
 
-    /// Kubernetes sets variables for every Service in every container. For example, a Service named
-    /// `patroni-etcd` produces `PATRONI_ETCD_PORT=tcp://10.0.0.1:2379`.
-    private static boolean isServiceLink(String variable, String text) {
-        return variable.endsWith("_PORT") && text.contains("://");
+    /// A Kubernetes Service named `patroni-etcd` also produces
+    /// `PATRONI_ETCD_PORT=tcp://10.0.0.1:2379`, which has the name of a setting.
+    private static boolean isGiven(String prefix, String variable, String text) {
+        return variable.startsWith(prefix)
+                && !text.isEmpty()
+                && !(variable.endsWith("_PORT") && text.contains("://"));
+    }
+
+    private @Nullable Setting setting(String name) {
+        return known.get(ALIASES.getOrDefault(name, name));
     }
 
     /// Warns when a setting has different values under the two prefixes.
@@ -157,26 +172,33 @@ public final class Environment {
                 });
     }
 
-    /// Users and schedulers set their own variables, so only likely typos are reported.
-    private void unknown(String prefix, String name, Findings findings) {
-        if (!name.equals(DOCUMENT)) {
-            NearestName.of(name, known.keySet())
-                    .ifPresent(nearest ->
-                            findings.notice(
-                                    Place.variable(prefix + name),
-                                    "",
-                                    "unknown variable, ignored; did you mean "
-                                            + prefix
-                                            + nearest
-                                            + "?"));
+    /// Names each variable that has one of the prefixes, but no meaning.
+    void warnAboutUnknown(Findings findings) {
+        for (String prefix : PREFIXES) {
+            variables.forEach((variable, text) -> {
+                if (isGiven(prefix, variable, text)
+                        && !NO_SETTING.matcher(variable).matches()
+                        && !SERVICE_VARIABLE.matcher(variable).matches()) {
+                    warnIfUnknown(prefix, variable.substring(prefix.length()), findings);
+                }
+            });
         }
     }
 
-    /// Patroni ignores a variable that it cannot convert, so the file's value stays in force. That
-    /// would be unsafe for one that restricts access.
+    private void warnIfUnknown(String prefix, String name, Findings findings) {
+        if (setting(name) == null && !name.equals(DOCUMENT)) {
+            String hint =
+                    NearestName.of(name, known.keySet())
+                            .map(nearest -> "; did you mean " + prefix + nearest + "?")
+                            .orElse("");
+            findings.notice(Place.variable(prefix + name), "", "unknown variable, ignored" + hint);
+        }
+    }
+
+    /// Patroni ignores a variable that it cannot convert, so the file's value stays in force.
     private @Nullable Object usable(
             String variable, Setting setting, String text, Findings findings) {
-        if (strict || RESTRICTING.contains(setting.name())) {
+        if (strict || NEVER_IGNORED.contains(setting.name())) {
             return value(variable, setting.type(), text, findings);
         }
         Findings problems = new Findings();
@@ -228,8 +250,8 @@ public final class Environment {
     }
 
     private static @Nullable Object list(String variable, String text, Findings findings) {
-        String yaml =
-                text.stripLeading().startsWith("-") || text.contains("[") ? text : "[" + text + "]";
+        boolean bracketed = QUOTED.matcher(text).replaceAll("").contains("[");
+        String yaml = text.stripLeading().startsWith("-") || bracketed ? text : "[" + text + "]";
         Object value = YamlReader.value("environment variable " + variable, yaml, findings);
         return value instanceof List<?> || value == null ? value : List.of(value);
     }

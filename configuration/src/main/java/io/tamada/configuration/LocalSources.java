@@ -72,6 +72,9 @@ final class LocalSources {
             return over.document().root().isEmpty() ? own : own.patched(over);
         }
         Optional<Map.Entry<String, String>> document = environment.document();
+        if (document.isPresent()) {
+            environment.warnAboutUnknown(findings);
+        }
         if (document.isPresent() && Input.isGarbled(document.get().getValue())) {
             Place place = Place.variable(document.get().getKey());
             findings.refuse(place, "", Input.GARBLED);

@@ -22,6 +22,12 @@ final class Validator {
 
     private static final Pattern PLAIN_KEY = Pattern.compile("[\\w.-]{1,63}");
 
+    private static final Set<String> SLOT_SETTINGS =
+            Set.of("slots", "permanent_slots", "permanent_replication_slots");
+    private static final List<String> SLOT_KEYS =
+            List.of("type", "database", "plugin", "cluster_type", "recreate_if_lost");
+    private static final List<String> MATCHER_KEYS = List.of("name", "type", "database", "plugin");
+
     private final Catalogue catalogue;
     private final PlacedDocument local;
     private final Findings findings;
@@ -78,6 +84,34 @@ final class Validator {
                                     "option '" + option + "' is reserved by the agent; remove it"));
         } else if (value instanceof Map<?, ?> map) {
             level(branch, map, path);
+        }
+        if (setting != null) {
+            slots(setting.name(), value, path);
+        }
+    }
+
+    /// The names of slots are the user's, but their attributes are not.
+    private void slots(String setting, Object value, List<String> path) {
+        if (SLOT_SETTINGS.contains(setting) && value instanceof Map<?, ?> slots) {
+            slots.forEach(
+                    (name, slot) -> attributes(slot, SLOT_KEYS, with(path, String.valueOf(name))));
+        } else if (setting.equals("ignore_slots") && value instanceof List<?> matchers) {
+            matchers.forEach(matcher -> attributes(matcher, MATCHER_KEYS, path));
+        }
+    }
+
+    private void attributes(@Nullable Object value, List<String> known, List<String> path) {
+        if (value instanceof Map<?, ?> map) {
+            map.keySet().stream()
+                    .map(String::valueOf)
+                    .filter(key -> !known.contains(key))
+                    .map(key -> with(path, key))
+                    .forEach(key ->
+                            findings.notice(
+                                    local.keyOf(key),
+                                    name(key),
+                                    "unknown key, ignored; expected one of "
+                                            + String.join(", ", known)));
         }
     }
 

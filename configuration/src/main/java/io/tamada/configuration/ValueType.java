@@ -156,7 +156,12 @@ public sealed interface ValueType {
 
         @Override
         public boolean accepts(Object value) {
-            return isPlain(value) && words.contains(value.toString().toLowerCase(Locale.ROOT));
+            // Where `yes` or `no` is a keyword, so is every other spelling of that boolean.
+            return isPlain(value)
+                    && (words.contains(value.toString().toLowerCase(Locale.ROOT))
+                            || Values.bool(value)
+                                    .filter(on -> words.contains(on ? "yes" : "no"))
+                                    .isPresent());
         }
 
         @Override

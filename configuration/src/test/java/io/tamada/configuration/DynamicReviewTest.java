@@ -35,6 +35,32 @@ class DynamicReviewTest {
     }
 
     @Test
+    void everyStoredKeyWithoutEffectIsNamed() {
+        ConfigDocument stored =
+                yaml(
+                        """
+                        ttl: soon
+                        of_a_later_release: 1
+                        standby_cluster: {host: h, sslmode: require}
+                        slots: {a: {type: physical, failover: true}, b: null}
+                        ignore_slots: [{name: c, prefix: d}]
+                        postgresql:
+                          pg_other: [x]
+                          listed_locally: {command: x}
+                          parameters: {my.extension: 1}
+                        """);
+
+        assertThat(DynamicReview.ignoredKeys(stored))
+                .map(text -> text.substring(0, text.indexOf(": unknown key")))
+                .containsExactlyInAnyOrder(
+                        "of_a_later_release",
+                        "standby_cluster.sslmode",
+                        "slots.a.failover",
+                        "ignore_slots.prefix",
+                        "postgresql.pg_other");
+    }
+
+    @Test
     void aUsualConfigurationAndAnOldMistakeGiveNoFinding() {
         ConfigDocument usual =
                 yaml(

@@ -70,7 +70,7 @@ class EnvironmentTest {
                 REPLICATION_:USERNAME,PASSWORD,SSLMODE,SSLCERT,SSLKEY,SSLPASSWORD,SSLROOTCERT,SSLCRL,SSLCRLDIR,GSSENCMODE,CHANNEL_BINDING,SSLNEGOTIATION
                 SUPERUSER_:USERNAME,PASSWORD,SSLMODE,SSLCERT,SSLKEY,SSLPASSWORD,SSLROOTCERT,SSLCRL,SSLCRLDIR,GSSENCMODE,CHANNEL_BINDING,SSLNEGOTIATION
                 REWIND_:USERNAME,PASSWORD,SSLMODE,SSLCERT,SSLKEY,SSLPASSWORD,SSLROOTCERT,SSLCRL,SSLCRLDIR,GSSENCMODE,CHANNEL_BINDING,SSLNEGOTIATION
-                CITUS_:GROUP,DATABASE
+                CITUS_:GROUP,DATABASE,DATABASES
                 """;
         for (String word : names.strip().split("\\s+", -1)) {
             int colon = word.indexOf(':');
@@ -111,7 +111,10 @@ class EnvironmentTest {
                                         false,
                                         "patience",
                                         1.5)));
-        assertThat(findings.all()).isEmpty();
+        assertThat(findings.all())
+                .singleElement()
+                .asString()
+                .contains("PATRONI_ELSEWHERE_HOSTS: unknown");
     }
 
     @Test
@@ -125,6 +128,33 @@ class EnvironmentTest {
                                 + " PATRONI_SHELF_BOARDS?",
                         "environment variable TAMADA_RESTAPI_LISTN: unknown variable, ignored; did you mean"
                                 + " TAMADA_RESTAPI_LISTEN?");
+    }
+
+    @Test
+    void everyUnknownVariableIsNamedExceptThoseOfKubernetesAndTheLauncher() {
+        var _ =
+                read(
+                        Map.of(
+                                "PATRONI_OF_A_LATER_RELEASE", "hidden",
+                                "PATRONI_SERVICE_HOST", "10.0.0.1",
+                                "PATRONI_DEMO_SERVICE_PORT_POSTGRESQL", "5432",
+                                "PATRONI_DEMO_PORT", "tcp://10.0.0.1:5432",
+                                "PATRONI_DEMO_PORT_5432_TCP_ADDR", "10.0.0.1",
+                                "TAMADA_JAVA_OPTS", "-Xmx1g"));
+
+        assertThat(findings.all())
+                .extracting(Finding::toString)
+                .containsExactly(
+                        "environment variable PATRONI_OF_A_LATER_RELEASE: unknown variable, ignored");
+        assertThat(findings.valid()).isTrue();
+    }
+
+    @Test
+    void bracketsInQuotesBelongToTheItemOfAList() {
+        for (String text : List.of("'[::1]:1',\"[::1]:2\"", "['[::1]:1', '[::1]:2']")) {
+            assertThat(read(Map.of("PATRONI_SHELF_BOARDS", text)).at("shelf", "boards"))
+                    .isEqualTo(List.of("[::1]:1", "[::1]:2"));
+        }
     }
 
     @Test

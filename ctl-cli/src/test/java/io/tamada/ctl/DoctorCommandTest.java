@@ -44,6 +44,14 @@ class DoctorCommandTest {
     }
 
     @Test
+    void aStoredKeyThatIsUnknownIsAWarning() {
+        bench.key("config", "{\"of_a_later_release\":true}");
+        Bench.Ran ran = bench.run("doctor");
+        assertThat(ran.out()).contains("warning  configuration: of_a_later_release: unknown key");
+        assertThat(ran.code()).isEqualTo(3);
+    }
+
+    @Test
     void everyAlarmOfAMemberEndsWith1() {
         bench.api("pg0")
                 .answer(

@@ -340,6 +340,9 @@ class DoctorTest {
                 "dynamic configuration: ttl",
                 p -> p.shows(p.cluster().config(dynamic(Map.of("ttl", 1L)))));
         fault(
+                "dynamic configuration: of_a_later_release: unknown key",
+                p -> p.shows(p.cluster().config(dynamic(Map.of("of_a_later_release", 1L)))));
+        fault(
                 "max_replication_slots is 0",
                 p ->
                         p.shows(

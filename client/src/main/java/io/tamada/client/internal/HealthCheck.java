@@ -5,6 +5,7 @@ import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.Reason;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
+import io.tamada.configuration.DynamicReview;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.FailoverOutlook;
 import io.tamada.dcs.health.internal.HealthReasons;
@@ -102,6 +103,8 @@ public record HealthCheck(
         versions(found);
         restTls(found);
         view.settings().problems().forEach(p -> found.add(configuration(p)));
+        DynamicReview.ignoredKeys(view.settings().document())
+                .forEach(key -> found.add(configuration(key)));
         view.view()
                 .problems()
                 .forEach(

@@ -11,19 +11,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ValuesTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"on", "ON", "true", "True", "yes", "1"})
+    @ValueSource(strings = {"on", "ON", "true", "True", "yes", "1", "t", "Tru", "y", "ye"})
     void these_are_true(String text) {
         assertThat(Values.bool(text)).hasValue(true);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"off", "Off", "false", "NO", "0"})
+    @ValueSource(strings = {"off", "Off", "false", "NO", "0", "of", "f", "fals", "N"})
     void these_are_false(String text) {
         assertThat(Values.bool(text)).hasValue(false);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", " on", "y", "2", "null", "truee"})
+    @ValueSource(strings = {"", " on", "o", "2", "null", "truee"})
     void these_are_neither(String text) {
         assertThat(Values.bool(text)).isEmpty();
     }

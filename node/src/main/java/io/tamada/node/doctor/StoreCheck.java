@@ -1,10 +1,13 @@
 package io.tamada.node.doctor;
 
+import io.tamada.configuration.DynamicReview;
 import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Versioned;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -58,9 +61,24 @@ final class StoreCheck implements Check {
                                                 "dynamic configuration: " + problem,
                                                 "all members use the substituted value",
                                                 "correct it with tamadactl edit-config")));
+                found.addAll(ignoredKeys(view));
             }
         }
         return found;
+    }
+
+    private static List<Diagnosis> ignoredKeys(ClusterView view) {
+        Versioned<ConfigDocument> stored = view.config();
+        return stored == null
+                ? List.of()
+                : DynamicReview.ignoredKeys(stored.value()).stream()
+                        .map(key ->
+                                Diagnosis.warning(
+                                        NAME,
+                                        "dynamic configuration: " + key,
+                                        "Tamada does not act on this key, even if Patroni does",
+                                        "correct or remove it with tamadactl edit-config"))
+                        .toList();
     }
 
     private void unreachable(DiagnosticContext context, String problem, List<Diagnosis> found) {

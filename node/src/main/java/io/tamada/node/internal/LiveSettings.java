@@ -1,6 +1,7 @@
 package io.tamada.node.internal;
 
 import io.tamada.citus.CitusSettings;
+import io.tamada.configuration.DynamicReview;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.model.ClusterSettings;
@@ -35,6 +36,7 @@ public final class LiveSettings {
     private @Nullable Inputs lastInputs;
     private volatile String lastProblem = "";
     private volatile List<String> lastUnusable = List.of();
+    private volatile List<String> lastIgnored = List.of();
 
     private record Inputs(PostgresSettings postgres, RestSettings rest) {}
 
@@ -140,9 +142,21 @@ public final class LiveSettings {
         }
     }
 
+    /// Logs the keys that have no effect, each when it first appears.
+    private void reportIgnoredKeys(ClusterSettings cluster) {
+        List<String> before = lastIgnored;
+        List<String> ignored = DynamicReview.ignoredKeys(cluster.document());
+        lastIgnored = ignored;
+        ignored.stream()
+                .filter(key -> !before.contains(key))
+                .forEach(key ->
+                        LOG.log(System.Logger.Level.WARNING, "Dynamic configuration: {0}", key));
+    }
+
     /// Returns the PostgreSQL settings for a running server. Returns null if the new configuration
     /// is invalid, so that the current settings stay in effect.
     public @Nullable PostgresSettings effective(ClusterSettings cluster) {
+        reportIgnoredKeys(cluster);
         try {
             PostgresSettings settings = postgres(cluster);
             HaAgent running = agent;

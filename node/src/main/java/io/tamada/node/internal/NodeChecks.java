@@ -1,8 +1,14 @@
 package io.tamada.node.internal;
 
+import io.tamada.configuration.DynamicReview;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.configuration.Place;
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.limits.Input;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.node.NodeException;
@@ -12,6 +18,8 @@ import io.tamada.node.doctor.FencingCheck;
 import io.tamada.node.doctor.LinuxMachine;
 import io.tamada.node.doctor.Machine;
 import io.tamada.node.log.Redactor;
+import io.tamada.pg.internal.SideFile;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,11 +55,36 @@ public final class NodeChecks {
                         found -> untilCreated(configuration, found));
         if (findings.stream().noneMatch(found -> found.severity() == Finding.Severity.REFUSED)) {
             findings.addAll(Doctor.notices(configuration));
+            findings.addAll(ignoredStoredKeys(configuration));
         }
         if (!configuration.isRefused()) {
             FencingCheck.beforeStart(configuration, new LinuxMachine()).ifPresent(findings::add);
         }
         return findings;
+    }
+
+    /// Validation needs no DCS, so it reads the copy of the dynamic configuration that Patroni and
+    /// Tamada keep in the data directory.
+    private static List<Finding> ignoredStoredKeys(LocalConfiguration configuration) {
+        Path dataDir =
+                Path.of(String.valueOf(configuration.document().at("postgresql", "data_dir")));
+        Path copy = SideFile.DYNAMIC_COPY.of(dataDir);
+        List<String> texts;
+        try {
+            texts =
+                    !Files.exists(copy)
+                            ? List.of()
+                            : DynamicReview.ignoredKeys(
+                                    ConfigDocument.of(Json.parseObject(Input.text(copy))));
+        } catch (IOException | JsonException _) {
+            texts =
+                    List.of(
+                            "this copy of the dynamic configuration cannot be read, so it was not checked; run tamada doctor, which reads the DCS");
+        }
+        return texts.stream()
+                .map(text ->
+                        new Finding(Finding.Severity.NOTICE, Place.of(copy.toString()), "", text))
+                .toList();
     }
 
     private static Finding untilCreated(LocalConfiguration configuration, Finding found) {

@@ -46,15 +46,16 @@ public final class Values {
 
     private Values() {}
 
-    /// Parses `on`, `true`, `yes`, `1` and their opposites, case-insensitive; empty for any other
-    /// value.
+    /// Parses a boolean as PostgreSQL does: `on`, `1`, any beginning of `true` or `yes`, and their
+    /// opposites, case-insensitive. Empty for any other value.
     public static Optional<Boolean> bool(@Nullable Object value) {
         if (value instanceof Boolean b) {
             return Optional.of(b);
         }
         return switch (String.valueOf(value).toLowerCase(Locale.ROOT)) {
-            case "on", "true", "yes", "1" -> Optional.of(true);
-            case "off", "false", "no", "0" -> Optional.of(false);
+            case "on", "t", "tr", "tru", "true", "y", "ye", "yes", "1" -> Optional.of(true);
+            case "of", "off", "f", "fa", "fal", "fals", "false", "n", "no", "0" ->
+                    Optional.of(false);
             default -> Optional.empty();
         };
     }

@@ -1,0 +1,33 @@
+package io.tamada.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.configuration.ConfigurationReader;
+import io.tamada.configuration.Finding;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.node.internal.NodeChecks;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StoredKeysTest {
+
+    @Test
+    void validationWarnsOfAnUnknownKeyInPatronisCopy(@TempDir Path directory) throws Exception {
+        Practice practice = new Practice(directory.resolve("node"));
+        practice.fillData();
+        Files.writeString(practice.file, practice.yaml);
+        Files.writeString(
+                practice.data.resolve("patroni.dynamic.json"),
+                "{\"standby_cluster\": {\"host\": \"a\", \"sslmode\": \"require\"}}");
+        DcsProviders providers = DcsProviders.visibleTo(getClass().getClassLoader());
+        var local = new ConfigurationReader(practice.file, Map.of(), providers).read();
+
+        assertThat(NodeChecks.validate(local, Map.of(), false))
+                .filteredOn(found -> found.toString().contains("standby_cluster.sslmode: unknown"))
+                .extracting(Finding::severity)
+                .containsExactly(Finding.Severity.NOTICE);
+    }
+}
