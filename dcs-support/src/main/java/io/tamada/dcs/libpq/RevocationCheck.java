@@ -18,7 +18,7 @@ record RevocationCheck(X509TrustManager trust, List<Path> files) implements X509
 
     /// Returns `sslcrl` and the hashed names in `sslcrldir`, as far as they are readable.
     ///
-    /// @throws Input.Refused if they are too large; without them a revoked server would be trusted
+    /// @throws Input.Refused if one is too large; without it a revoked server would be trusted
     static List<Path> find(String file, String directory) throws IOException {
         List<Path> files = new ArrayList<>(List.of(Path.of(file)));
         if (!directory.isEmpty() && Files.isDirectory(Path.of(directory))) {
@@ -27,10 +27,12 @@ record RevocationCheck(X509TrustManager trust, List<Path> files) implements X509
             }
         }
         files.removeIf(path -> !Files.isRegularFile(path) || !Files.isReadable(path));
-        if (files.stream().mapToLong(path -> path.toFile().length()).sum() > Input.BYTES_MAX) {
-            throw new Input.Refused(
-                    "the revocation lists in sslcrl and sslcrldir are too large; the limit is %d bytes"
-                            .formatted(Input.BYTES_MAX));
+        for (Path list : files) {
+            if (list.toFile().length() > Input.BYTES_MAX) {
+                throw new Input.Refused(
+                        "the revocation list %s is too large; the limit is %d bytes"
+                                .formatted(list, Input.BYTES_MAX));
+            }
         }
         return files;
     }

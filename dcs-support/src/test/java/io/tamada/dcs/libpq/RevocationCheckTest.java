@@ -13,12 +13,15 @@ import org.junit.jupiter.api.io.TempDir;
 class RevocationCheckTest {
 
     @Test
-    void listsThatAreTooLargeTogetherAreNotSkipped(@TempDir Path folder) throws IOException {
+    void onlyAListThatCannotBeReadRefusesTheLogin(@TempDir Path folder) throws IOException {
         byte[] half = new byte[Input.BYTES_MAX / 2 + 1];
         String file = Files.write(folder.resolve("root.crl"), half).toString();
         assertThat(RevocationCheck.find(file, folder.toString())).hasSize(1);
 
         Files.write(folder.resolve("0a1b2c3d.r0"), half);
+        assertThat(RevocationCheck.find(file, folder.toString())).hasSize(2);
+
+        Files.write(folder.resolve("0a1b2c3d.r1"), new byte[Input.BYTES_MAX + 1]);
 
         assertThatThrownBy(() -> RevocationCheck.find(file, folder.toString()))
                 .hasMessageContaining("too large");
