@@ -1,5 +1,6 @@
 package io.tamada.client;
 
+import io.tamada.client.internal.LocalMember;
 import io.tamada.client.internal.ClientSettings;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterDcs;
@@ -120,7 +121,9 @@ public final class ClientBuilder {
         String _ = settings.storeSection(backends.sections());
         // A client holds no lease, and the other clock makes the JVM warn about native access.
         TimeSource clock = time != null ? time : new SystemTime.Brief();
-        HttpMemberApi api = new HttpMemberApi(settings.restAccess(), names, progress, clock);
+        HttpMemberApi api =
+                new HttpMemberApi(
+                        settings.restAccess(), LocalMember.of(settings), names, progress, clock);
         if (!deferTls) {
             api.load();
         }

@@ -20,6 +20,7 @@ public final class FakeMembers implements AutoCloseable {
     record Answer(int status, String code, String body) {}
 
     private final HttpServer server;
+    private volatile boolean confirms;
     private final Map<String, Answer> answers = new LinkedHashMap<>();
     private final Map<String, Runnable> effects = new LinkedHashMap<>();
     private final List<String> requests = new ArrayList<>();
@@ -37,7 +38,17 @@ public final class FakeMembers implements AutoCloseable {
     }
 
     String url() {
-        return "http://127.0.0.1:" + server.getAddress().getPort() + "/patroni";
+        return "http://" + address() + "/patroni";
+    }
+
+    String address() {
+        return "127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    /// Confirms from now on that it is the recipient of a request, as a Tamada member does.
+    FakeMembers confirming() {
+        confirms = true;
+        return this;
     }
 
     /// @param request as in `POST /restart`
@@ -80,6 +91,9 @@ public final class FakeMembers implements AutoCloseable {
             effect = effects.getOrDefault(request, () -> {});
         }
         effect.run();
+        if (confirms) {
+            exchange.getResponseHeaders().add("Tamada-Recipient", "checked");
+        }
         if (!answer.code().isEmpty()) {
             exchange.getResponseHeaders().add("Tamada-Error", answer.code());
         }

@@ -1,5 +1,10 @@
 package io.tamada.ctl;
 
+import io.tamada.dcs.tls.PemTls;
+import io.tamada.testkit.Certificates;
+import java.net.InetSocketAddress;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +14,6 @@ import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -120,14 +124,47 @@ class RefusedEditTest {
         assertRefused();
     }
 
-    /// With TLS 1.3, a client sees no more than this of a server that rejects its certificate.
     @Test
-    void aChangeIsRefusedIfMembersCloseTheTlsConnection() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            Thread.ofPlatform().start(() -> closeConnections(server));
-            member("https://127.0.0.1:" + server.getLocalPort() + "/patroni");
-            assertRefused();
+    void aDenialIsOnlyAWarningIfAnotherMemberHasTriedTheChange() {
+        bench.members.answer("POST /config-check", 403, "denied");
+        member(bench.members.url());
+        FakeMembers other =
+                bench.api("pg1").answer("POST /config-check", 200, "{\"rejected\": []}");
+        bench.key(
+                "members/pg1",
+                bench.valueOf("members/pg0").replace(bench.members.url(), other.url()));
+
+        assertStoredUnchecked();
+    }
+
+    @Test
+    void aMemberThatTheClientDistrustsIsNotChecked() throws Exception {
+        Path pem = Certificates.authority(home.resolve("tls")).sign("member", "127.0.0.1").both();
+        HttpsServer server =
+                HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setHttpsConfigurator(
+                new HttpsConfigurator(new PemTls("test", null, pem, pem, false).context()));
+        server.start();
+        try {
+            String url = "https://127.0.0.1:" + server.getAddress().getPort() + "/patroni";
+            member(url);
+            bench.key("members/pg1", bench.valueOf("members/pg0"));
+
+            assertStoredUnchecked();
+            assertThat(bench.run("list").out()).contains("Health: not checked on 2 of 2 members");
+            assertThat(bench.run("doctor").out())
+                    .contains("does not trust")
+                    .doesNotContain("unreachable", "no standby");
+        } finally {
+            server.stop(0);
         }
+    }
+
+    private void assertStoredUnchecked() {
+        Bench.Ran ran = bench.run("edit-config -p work_mem=8MB", "y");
+        assertThat(ran.code()).as(ran.err()).isZero();
+        assertThat(ran.out() + ran.err()).contains("not checked");
+        assertThat(bench.valueOf("config")).contains("8MB");
     }
 
     @ParameterizedTest
@@ -137,16 +174,6 @@ class RefusedEditTest {
         bench.members.close();
         assertThat(bench.run("edit-config -p work_mem=8MB", "y").code()).isZero();
         assertThat(bench.valueOf("config")).contains("8MB");
-    }
-
-    private static void closeConnections(ServerSocket server) {
-        try {
-            while (true) {
-                server.accept().close();
-            }
-        } catch (IOException closed) {
-            // The test has ended.
-        }
     }
 
     private void member(String url) {

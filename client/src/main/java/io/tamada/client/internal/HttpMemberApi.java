@@ -1,5 +1,9 @@
 package io.tamada.client.internal;
 
+import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.dcs.tls.TlsFailures;
+import java.util.Objects;
+import java.util.Set;
 import io.tamada.client.ClientException;
 import io.tamada.client.InputNames;
 import io.tamada.client.ProgressListener;
@@ -36,28 +40,42 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
+    /// These reads need no permission, and show whether the published address works.
+    private static final Set<String> STATUS = Set.of("patroni", "health", "live");
+
+    /// Any member executes these for the whole cluster.
+    private static final Set<String> CLUSTER_WIDE = Set.of("config", "switchover", "failover");
+
     private final RestAccess access;
+    private final @Nullable LocalMember local;
     private final MemberLogin login;
     private final InputNames names;
     private final ProgressListener progress;
     private final TimeSource time;
     private final Duration connectTimeout;
     private @Nullable HttpLine client;
+    private @Nullable HttpLine localClient;
     private boolean closed;
 
     public HttpMemberApi(
-            RestAccess access, InputNames names, ProgressListener progress, TimeSource time) {
-        this(access, names, progress, time, CONNECT_TIMEOUT);
+            RestAccess access,
+            @Nullable LocalMember local,
+            InputNames names,
+            ProgressListener progress,
+            TimeSource time) {
+        this(access, local, names, progress, time, CONNECT_TIMEOUT);
     }
 
     /// @param connectTimeout includes the TLS handshake
     HttpMemberApi(
             RestAccess access,
+            @Nullable LocalMember local,
             InputNames names,
             ProgressListener progress,
             TimeSource time,
             Duration connectTimeout) {
         this.access = access;
+        this.local = local;
         this.login = new MemberLogin(access.credentials(), !access.insecure());
         this.names = names;
         this.progress = progress;
@@ -82,6 +100,15 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         return client;
     }
 
+    /// The member's certificate need not name the address at which it listens.
+    private synchronized HttpLine localClient() {
+        HttpLine _ = client();
+        if (localClient == null) {
+            localClient = new HttpLine(Tls.withoutHostName(access), connectTimeout);
+        }
+        return localClient;
+    }
+
     @Override
     public RestReply call(
             MemberStatus member,
@@ -104,6 +131,17 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         return (member, method, path, body, timeout) -> {
             MemberIdentity wanted = cluster.identity(member);
             RestReply reply = call(wanted, member, method, path, body, timeout);
+            if (reply.statusOrZero() == 403
+                    && path != null
+                    && CLUSTER_WIDE.contains(path)
+                    && !wanted.systemId().isEmpty()) {
+                // An overlay network hides the source of every request between two members.
+                MemberIdentity anyMember =
+                        new MemberIdentity(wanted.scope(), "", wanted.systemId());
+                reply =
+                        Objects.requireNonNullElse(
+                                callLocally(anyMember, member, method, path, body, timeout), reply);
+            }
             return isFromAnother(reply, wanted)
                     ? new RestReply.Unreachable(wanted.misdirected())
                     : reply;
@@ -131,10 +169,21 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         }
         HttpRequest request;
         try {
+            URI published = URI.create(url);
+            RestReply reply =
+                    local != null
+                                    && local.publishes(published)
+                                    && path != null
+                                    && !STATUS.contains(path)
+                            ? callLocally(recipient, member, method, path, body, timeout)
+                            : null;
+            if (reply != null) {
+                return reply;
+            }
             request =
                     request(
                             recipient,
-                            UrlHost.askable(URI.create(url), connectTimeout),
+                            UrlHost.askable(published, connectTimeout),
                             method,
                             path,
                             body);
@@ -151,9 +200,62 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                     "%s has published an invalid REST API address: %s"
                             .formatted(member.name(), url));
         }
+        return exchange(client(), request, recipient, member, timeout);
+    }
+
+    /// Sends a request to `restapi.listen`. The configuration may be a copy from another host, so
+    /// the server must first confirm that it is the recipient.
+    ///
+    /// @return null if the recipient does not listen there; the request has then not been sent
+    private @Nullable RestReply callLocally(
+            MemberIdentity recipient,
+            MemberStatus member,
+            String method,
+            String path,
+            @Nullable Object body,
+            Duration timeout) {
+        try {
+            String scheme = String.valueOf(member.apiUrl()).startsWith("https:") ? "https" : "http";
+            URI url = local == null ? null : local.url(scheme, connectTimeout);
+            if (url == null) {
+                return null;
+            }
+            HttpRequest question = request(recipient, url, "GET", "liveness", null);
+            HttpResponse<String> answer =
+                    send(
+                            localClient(),
+                            question,
+                            member,
+                            timeout.compareTo(SHORT) > 0 ? SHORT : timeout,
+                            true);
+            return MemberLogin.confirms(answer, recipient)
+                    ? exchange(
+                            localClient(),
+                            request(recipient, url, method, path, body),
+                            recipient,
+                            member,
+                            timeout)
+                    : null;
+        } catch (NoAnswer e) {
+            return e.reply instanceof RestReply.NoResponse
+                    ? new RestReply.Unreachable(e.reply.details())
+                    : null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new RestReply.Unreachable(
+                    "interrupted before " + member.name() + " was contacted");
+        }
+    }
+
+    private RestReply exchange(
+            HttpLine http,
+            HttpRequest request,
+            MemberIdentity recipient,
+            MemberStatus member,
+            Duration timeout) {
         try {
             HttpResponse<String> response =
-                    login.send(request, recipient, line(request, member, timeout), List.of())
+                    login.send(request, recipient, line(http, request, member, timeout), List.of())
                             .join();
             return new RestReply.Answered(
                     response.statusCode(),
@@ -172,13 +274,14 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
 
     /// Returns a line that waits for each response. A command has not been sent if a read before it
     /// gets no response.
-    private MemberLogin.Line line(HttpRequest request, MemberStatus member, Duration timeout) {
+    private MemberLogin.Line line(
+            HttpLine http, HttpRequest request, MemberStatus member, Duration timeout) {
         return each -> {
             boolean before = !each.method().equals(request.method());
             Duration limit = before && timeout.compareTo(SHORT) > 0 ? SHORT : timeout;
             try {
                 return CompletableFuture.completedFuture(
-                        send(each, member, limit, each.method().equals("GET")));
+                        send(http, each, member, limit, each.method().equals("GET")));
             } catch (NoAnswer e) {
                 return CompletableFuture.failedFuture(
                         before ? new NoAnswer(new RestReply.Unreachable(e.reply.details())) : e);
@@ -198,16 +301,20 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
 
     /// @param idempotent whether the request may be sent twice
     private HttpResponse<String> send(
-            HttpRequest request, MemberStatus member, Duration timeout, boolean idempotent)
+            HttpLine http,
+            HttpRequest request,
+            MemberStatus member,
+            Duration timeout,
+            boolean idempotent)
             throws NoAnswer {
-        CompletableFuture<HttpResponse<String>> pending = client().start(request, Json.LENGTH_MAX);
+        CompletableFuture<HttpResponse<String>> pending = http.start(request, Json.LENGTH_MAX);
         try {
             return await(pending, member, timeout);
         } catch (ExecutionException e) {
             RestReply failed = failed(e.getCause() == null ? e : e.getCause(), request.uri());
             // The member may have closed an idle connection; the retry uses a new one.
             if (idempotent && failed instanceof RestReply.NoResponse) {
-                return send(request, member, timeout, false);
+                return send(http, request, member, timeout, false);
             }
             throw new NoAnswer(failed);
         } catch (TimeoutException e) {
@@ -296,8 +403,9 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             case ConnectException _ -> new RestReply.Unreachable(where + ": connection refused");
             case SSLException e ->
                     new RestReply.Unreachable(
-                            "%s: TLS failed (%s); see ctl.cacert, ctl.certfile and %s"
-                                    .formatted(where, firstLine(e), names.insecure()));
+                            (TlsFailures.isDistrust(e) ? HealthFacts.DISTRUSTED : "")
+                                    + "%s: TLS failed (%s); see ctl.cacert, ctl.certfile and %s"
+                                            .formatted(where, firstLine(e), names.insecure()));
             case IOException e -> new RestReply.NoResponse("%s: %s".formatted(where, firstLine(e)));
             default -> new RestReply.NoResponse("%s: %s".formatted(where, firstLine(cause)));
         };
@@ -315,6 +423,9 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         closed = true;
         if (client != null) {
             client.close();
+        }
+        if (localClient != null) {
+            localClient.close();
         }
     }
 }

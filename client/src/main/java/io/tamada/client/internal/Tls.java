@@ -22,9 +22,18 @@ final class Tls {
     private Tls() {}
 
     static SSLContext context(RestAccess access) {
+        return context(access, true);
+    }
+
+    /// For a server on this host. It is verified as configured, apart from its name.
+    static SSLContext withoutHostName(RestAccess access) {
+        return context(access, false);
+    }
+
+    private static SSLContext context(RestAccess access, boolean hostName) {
         try {
             KeyManager keys = keys(access);
-            return TlsManagers.deferred(() -> TlsManagers.context(keys, trust(access)));
+            return TlsManagers.deferred(() -> TlsManagers.context(keys, trust(access, hostName)));
         } catch (FileSystemException e) {
             throw problem("cannot read " + Errors.text(e), e);
         } catch (IOException e) {
@@ -51,11 +60,12 @@ final class Tls {
 
     /// The CA certificates are loaded at the first handshake: loading the platform's takes about
     /// 100 ms, and most clusters use plain HTTP.
-    private static TrustManager trust(RestAccess access) {
+    private static TrustManager trust(RestAccess access, boolean hostName) {
         X509ExtendedTrustManager full = new LateTrust(access.cacert());
-        return access.insecure()
-                ? TlsManagers.lenient(access.certfile() == null ? null : full)
-                : full;
+        if (access.insecure()) {
+            return TlsManagers.lenient(access.certfile() == null ? null : full);
+        }
+        return hostName ? full : TlsManagers.lenient(full);
     }
 
     /// Full verification, with CA certificates that are loaded at the first handshake.

@@ -1,5 +1,6 @@
 package io.tamada.client.internal;
 
+import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -59,7 +60,12 @@ class HttpMemberApiTest {
             String method, RestAccess access, @Nullable String url, Duration timeout) {
         try (HttpMemberApi api =
                 new HttpMemberApi(
-                        access, InputNames.API, ProgressListener.NONE, new SystemTime(), LONG)) {
+                        access,
+                        null,
+                        InputNames.API,
+                        ProgressListener.NONE,
+                        new SystemTime(),
+                        LONG)) {
             return api.call(member(url), method, "restart", Map.of("a", 1), timeout);
         }
     }
@@ -187,6 +193,7 @@ class HttpMemberApiTest {
         server.createContext(
                 "/",
                 exchange -> {
+                    exchange.getResponseHeaders().add("Tamada-Recipient", "checked");
                     exchange.sendResponseHeaders(200, 2);
                     exchange.getResponseBody().write(new byte[] {'o', 'k'});
                     exchange.close();
@@ -213,6 +220,37 @@ class HttpMemberApiTest {
 
     private static RestAccess trusting(@Nullable Path ca) {
         return new RestAccess(null, false, ca == null ? null : ca.toString(), null, null, null);
+    }
+
+    @Test
+    void theOwnMembersCertificateNeedNotNameItsListenAddress()
+            throws IOException, InterruptedException {
+        HttpsServer server = secure(shown(authority.sign("published", "127.0.0.9")), false);
+        try {
+            // The server does not listen at this address.
+            String url = url(server).replace("127.0.0.1", "127.0.0.9");
+            LocalMember local =
+                    new LocalMember(
+                            "0.0.0.0:" + server.getAddress().getPort(),
+                            URI.create(url).getAuthority());
+            assertThat(restart(trusting(authority.ca()), local, url).statusOrZero()).isEqualTo(200);
+            assertThat(restart(PLAIN, local, url)).isInstanceOf(RestReply.Unreachable.class);
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private static RestReply restart(RestAccess access, LocalMember local, String url) {
+        try (HttpMemberApi api =
+                new HttpMemberApi(
+                        access,
+                        local,
+                        InputNames.API,
+                        ProgressListener.NONE,
+                        new SystemTime(),
+                        LONG)) {
+            return api.call(member(url), "POST", "restart", null, LONG);
+        }
     }
 
     @Test

@@ -12,7 +12,8 @@ import java.util.Map;
 ///
 /// @param findings each with the members that have it
 /// @param answers the responses of the members that have tried it
-/// @param denials the members that do not admit the caller, with their responses
+/// @param denials the members that do not admit the caller, with their responses; empty if another
+///   member has tried the configuration
 public record MemberTrials(
         Map<Finding, List<MemberStatus>> findings,
         Map<MemberStatus, Map<?, ?>> answers,
@@ -22,7 +23,7 @@ public record MemberTrials(
     ///
     /// @param status 0 without a response
     /// @param details describes a failure for the operator
-    /// @param denied whether the member does not admit the caller, and that prevents the change
+    /// @param denied whether the member has refused the caller a trial that the change needs
     public record Reply(
             MemberStatus member, int status, String body, String details, boolean denied) {}
 
@@ -30,6 +31,8 @@ public record MemberTrials(
     public static MemberTrials of(List<Reply> replies, boolean changed) {
         MemberTrials all =
                 new MemberTrials(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
+        boolean untried =
+                replies.stream().allMatch(reply -> answer(reply.status(), reply.body()).isEmpty());
         for (Reply reply : replies) {
             MemberStatus member = reply.member();
             Map<?, ?> answer = answer(reply.status(), reply.body());
@@ -37,7 +40,7 @@ public record MemberTrials(
             if (!answer.isEmpty()) {
                 all.answers.put(member, answer);
                 own = Finding.ofTrial(answer, changed);
-            } else if (reply.denied() && member.software() != null) {
+            } else if (untried && reply.denied() && member.software() != null) {
                 // Patroni would not try it with any credentials.
                 all.denials.add(member.name() + ": " + reply.details());
                 own = List.of(Finding.denied(reply.details()));

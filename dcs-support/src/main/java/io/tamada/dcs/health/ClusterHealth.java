@@ -116,11 +116,17 @@ public record ClusterHealth(
     /// Returns the state and the number of healthy members, as in `degraded, 2 of 3 members
     /// healthy`.
     public String summary() {
-        return "%s, %d of %d members healthy"
+        long unchecked =
+                reasons.stream().filter(r -> r.alarm().is(HealthReasons.NOT_CHECKED)).count();
+        if (state == State.DEGRADED && unchecked == reasons.size()) {
+            return "not checked on %d of %d members".formatted(unchecked, members.size());
+        }
+        return "%s, %d of %d members healthy%s"
                 .formatted(
                         state.text(),
                         members.stream().filter(this::isHealthy).count(),
-                        members.size() + missing.size());
+                        members.size() + missing.size(),
+                        unchecked == 0 ? "" : ", " + unchecked + " not checked");
     }
 
     /// Returns the JSON form.

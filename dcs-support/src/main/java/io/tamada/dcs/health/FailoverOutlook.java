@@ -59,6 +59,8 @@ public record FailoverOutlook(
     private static final String NOT_REHEARSED =
             "the requests of an election have not been tried yet";
 
+    private static final String NOT_CHECKED = "this client does not trust a standby's certificate";
+
     public FailoverOutlook {
         candidates = List.copyOf(candidates);
         slotsAhead = List.copyOf(slotsAhead);
@@ -81,8 +83,17 @@ public record FailoverOutlook(
         return obstacle.equals(NOT_REHEARSED);
     }
 
+    /// False if the outlook is unknown, because the caller has not asked a standby that it
+    /// distrusts.
+    public boolean isChecked() {
+        return !obstacle.equals(NOT_CHECKED);
+    }
+
     /// Returns the outlook as one sentence, without a full stop.
     public String sentence() {
+        if (!isChecked()) {
+            return "A failover was not checked: " + obstacle;
+        }
         if (!isPossible()) {
             return (awaitsRehearsal() ? "A failover may fail: " : "A failover would fail: ")
                     + obstacle;
@@ -143,6 +154,11 @@ public record FailoverOutlook(
         }
         if (obstacle.isEmpty()) {
             obstacle = ofRoutes(facts, rules, eligible);
+        }
+        if (!obstacle.isEmpty()
+                && !facts.settings().paused()
+                && survivors(facts).stream().anyMatch(facts::isDistrusted)) {
+            obstacle = NOT_CHECKED;
         }
         if (!obstacle.isEmpty()) {
             return new FailoverOutlook(

@@ -122,8 +122,9 @@ public final class MemberLogin {
                 });
     }
 
-    /// A member confirms the recipient with any status, so also while it demands a password.
-    private static boolean confirms(HttpResponse<String> response, MemberIdentity wanted) {
+    /// Whether the server says that it is the recipient. A member does so with any status, so also
+    /// while it demands a password.
+    public static boolean confirms(HttpResponse<String> response, MemberIdentity wanted) {
         return response.statusCode() != MemberIdentity.MISDIRECTED
                 && response.request()
                         .headers()

@@ -1,5 +1,6 @@
 package io.tamada.dcs.tls;
 
+import java.security.cert.CertificateException;
 import io.tamada.ha.model.internal.Errors;
 import java.net.Socket;
 import java.security.cert.CertificateExpiredException;
@@ -27,14 +28,22 @@ public final class TlsFailures {
 
     /// Describes the failure if it or one of its causes is a TLS failure.
     public static Optional<String> describe(@Nullable Throwable failure) {
-        List<Throwable> causes =
-                Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                        .limit(MAX_CAUSES)
-                        .toList();
+        List<Throwable> causes = causes(failure);
         return causes.stream()
                 .filter(SSLException.class::isInstance)
                 .findFirst()
                 .map(tls -> PREFIX + reason(tls, causes.getLast()));
+    }
+
+    /// Whether this side has ended the handshake because it does not accept the peer's certificate.
+    public static boolean isDistrust(Throwable failure) {
+        return causes(failure).stream().anyMatch(CertificateException.class::isInstance);
+    }
+
+    private static List<Throwable> causes(@Nullable Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .toList();
     }
 
     /// Chooses which of two attempts' problems to report: the later one, unless only the earlier

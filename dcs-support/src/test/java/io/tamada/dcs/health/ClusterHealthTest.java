@@ -542,6 +542,30 @@ class ClusterHealthTest {
     }
 
     @Test
+    void membersThatTheCallerDistrustsAreJudgedByTheirKeys() {
+        strictQuorum();
+        for (MemberName name : List.of(A, B, C)) {
+            view.member(
+                    MemberStatus.builder(name)
+                            .state("running")
+                            .replicationState(name.equals(A) ? null : "streaming")
+                            .build());
+            reports.put(name, MemberReport.unreachable(HealthFacts.DISTRUSTED + name));
+        }
+        ClusterHealth health =
+                expect(
+                        State.DEGRADED,
+                        "a member_not_checked",
+                        "b member_not_checked",
+                        "c member_not_checked");
+        assertThat(health.summary()).isEqualTo("not checked on 3 of 3 members");
+        assertThat(health.failover().sentence()).startsWith("A failover was not checked");
+
+        view.member(MemberStatus.builder(A).state("stopped").build());
+        assertThat(ClusterHealth.of(facts()).state()).isEqualTo(State.UNAVAILABLE);
+    }
+
+    @Test
     void aFailoverIsPromisedOnlyAfterItsRequestsHaveWorked() {
         strictQuorum();
         rehearses(B, "status", "pending");

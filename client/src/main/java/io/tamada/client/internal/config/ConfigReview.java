@@ -1,5 +1,6 @@
 package io.tamada.client.internal.config;
 
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.ConfigCheck;
 import io.tamada.client.ConfigTrial;
@@ -35,7 +36,7 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /// @throws InvalidRequest if a member that is asked does not admit this client
+    /// @throws InvalidRequest if the members are asked, and do not admit this client
     public ConfigCheck with(ConfigTrial trial) {
         return switch (trial) {
             case NONE -> here();
@@ -51,12 +52,12 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
 
     /// Asks the members only if the change concerns PostgreSQL.
     ///
-    /// @throws InvalidRequest if a member does not admit this client
+    /// @throws InvalidRequest if the members do not admit this client
     public ConfigCheck whereNeeded() {
         return Finding.needsTrial(change.before(), change.after()) ? admittedEverywhere() : here();
     }
 
-    /// @throws InvalidRequest if a member does not admit this client
+    /// @throws InvalidRequest if the members do not admit this client
     public ConfigCheck admittedEverywhere() {
         List<String> denials = new ArrayList<>();
         ConfigCheck check = everywhere(denials);
@@ -74,7 +75,7 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
         return check;
     }
 
-    /// Reports a member that does not admit this client as a problem.
+    /// Reports it as a problem if the members do not admit this client.
     public ConfigCheck everywhere() {
         return everywhere(new ArrayList<>());
     }
@@ -97,7 +98,7 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
         MemberTrials trials =
                 MemberTrials.of(
                         replies.entrySet().stream()
-                                .map(each -> reply(each.getKey(), each.getValue(), replies))
+                                .map(each -> reply(each.getKey(), each.getValue()))
                                 .toList(),
                         !change.isEmpty());
         denials.addAll(trials.denials());
@@ -124,14 +125,13 @@ public record ConfigReview(ClusterAccess access, ConfigChange change) {
         return new ConfigCheck(changes(), verdicts, restarts, RollingPlan.order(view, restarts));
     }
 
-    private static MemberTrials.Reply reply(
-            MemberStatus member, RestReply reply, Map<MemberStatus, RestReply> all) {
+    private static MemberTrials.Reply reply(MemberStatus member, RestReply reply) {
         return new MemberTrials.Reply(
                 member,
                 reply.statusOrZero(),
                 reply instanceof RestReply.Answered answered ? answered.body() : "",
                 reply.details(),
-                DeniedTrial.by(member, all));
+                ErrorCode.ofStatus(reply.statusOrZero()) == ErrorCode.ACCESS_DENIED);
     }
 
     private List<String> changes() {

@@ -40,6 +40,10 @@ public record HealthFacts(
     /// The path at which a standby probes its server before it responds.
     public static final String FRESH = "patroni";
 
+    /// Begins the problem of a member whose certificate the caller has rejected. That says nothing
+    /// about the member's health.
+    public static final String DISTRUSTED = "this client does not trust the certificate of ";
+
     /// With these alarms, a server that does not answer its agent still serves its clients.
     private static final List<AlarmCode> ONLY_THE_AGENT_IS_LOCKED_OUT =
             List.of(
@@ -121,6 +125,11 @@ public record HealthFacts(
         return reports.getOrDefault(name, MemberReport.unreachable("not queried"));
     }
 
+    public boolean isDistrusted(MemberName name) {
+        String problem = report(name).problem();
+        return problem != null && problem.startsWith(DISTRUSTED);
+    }
+
     /// Returns the members of the view, with the tags and the replication state of this moment.
     List<MemberStatus> members() {
         return view.members().values().stream().map(this::current).toList();
@@ -129,6 +138,9 @@ public record HealthFacts(
     /// The sender knows the replication state of a member whose agent is down, and of Patroni
     /// before 3.1.
     private MemberStatus current(MemberStatus member) {
+        if (isDistrusted(member.name())) {
+            return member;
+        }
         MemberReport report = report(member.name());
         boolean sentTo = reports.values().stream().anyMatch(r -> r.sendsTo(member.name()));
         String own = report.replicationState();
@@ -145,7 +157,16 @@ public record HealthFacts(
 
     /// Returns the members that run as a primary or standby leader, whatever the leader key says.
     List<MemberName> leading() {
-        return reports.keySet().stream().filter(name -> leads(report(name))).sorted().toList();
+        return reports.keySet().stream()
+                .filter(name -> leads(report(name)) || leadsUnchecked(name))
+                .sorted()
+                .toList();
+    }
+
+    /// The DCS is all that is known about a member whose certificate the caller does not accept.
+    private boolean leadsUnchecked(MemberName name) {
+        MemberStatus key = view.member(name);
+        return isDistrusted(name) && view.leader().isHeldBy(name) && key != null && key.isRunning();
     }
 
     private static boolean leads(MemberReport report) {

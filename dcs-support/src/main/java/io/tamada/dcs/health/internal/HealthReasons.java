@@ -34,6 +34,9 @@ public final class HealthReasons {
     /// A member does not respond.
     public static final AlarmCode UNREACHABLE = AlarmCode.critical("member_unreachable");
 
+    /// The caller does not accept a member's certificate, so it has not asked that member.
+    public static final AlarmCode NOT_CHECKED = AlarmCode.warning("member_not_checked");
+
     public static final AlarmCode LEADER_DOWN = AlarmCode.critical("leader_down");
     static final AlarmCode SEVERAL_LEADERS = AlarmCode.critical("several_leaders");
     public static final AlarmCode VOTER_LOST = AlarmCode.critical("dcs_voter_lost");
@@ -172,7 +175,13 @@ public final class HealthReasons {
         MemberName name = member.name();
         MemberReport report = facts.report(name);
         facts.alarms(member).forEach(alarm -> found.add(new Reason(name.value(), alarm, true)));
-        if (report.problem() != null) {
+        if (facts.isDistrusted(name)) {
+            add(
+                    name,
+                    NOT_CHECKED,
+                    "not checked, because " + report.problem(),
+                    "give the client the CA or the self-signed certificate in ctl.cacert, or correct the member's certificate");
+        } else if (report.problem() != null) {
             add(
                     name,
                     UNREACHABLE,
@@ -311,6 +320,7 @@ public final class HealthReasons {
         if (failover.awaitsRehearsal()) {
             add(null, NOT_REHEARSED, failover.obstacle(), "wait a few seconds");
         } else if (!failover.isPossible()
+                && failover.isChecked()
                 && !facts.settings().paused()
                 && facts.dcsReachable()
                 && facts.inFailsafe().isEmpty()) {
