@@ -101,7 +101,7 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
 
     /// Returns the source's tablespace locations by OID; empty if the query fails.
     private static Map<String, String> locations(Logins logins, ServerAddress source) {
-        try (RemoteSession connection = logins.open(logins.asRewind(source))) {
+        try (RemoteSession connection = logins.openForRepair(logins.asRewind(source))) {
             return new SourceContent(connection).tablespaces();
         } catch (SQLException e) {
             LOG.log(

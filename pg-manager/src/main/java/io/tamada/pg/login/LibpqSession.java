@@ -46,6 +46,9 @@ final class LibpqSession implements RemoteSession {
     private final ToolLogin login;
     private int version;
 
+    /// Each statement logs in again, so this grows if the first login was slow.
+    private Duration loginTimeout = CONNECT_TIMEOUT;
+
     private LibpqSession(Clients clients, Sql.Target target, ToolLogin login) {
         this.clients = clients;
         this.target = target;
@@ -69,7 +72,13 @@ final class LibpqSession implements RemoteSession {
             throw interrupted(e);
         }
         try {
-            String number = session.psql("\\qecho :SERVER_VERSION_NUM", CONNECT_TIMEOUT, "08004");
+            long begun = System.nanoTime();
+            String number =
+                    session.psql(
+                            "\\qecho :SERVER_VERSION_NUM",
+                            target.loginTimeout(CONNECT_TIMEOUT),
+                            "08004");
+            session.loginTimeout = CONNECT_TIMEOUT.plusNanos(System.nanoTime() - begun);
             session.version = (int) Values.integer(number.strip()).orElse(0);
             return session;
         } catch (SQLException e) {
@@ -94,10 +103,7 @@ final class LibpqSession implements RemoteSession {
     @Override
     public List<Row> rows(String sql) throws SQLException {
         String[] records =
-                psql(
-                                OldNames.in(version, sql),
-                                target.answerTimeout().plus(CONNECT_TIMEOUT),
-                                "08006")
+                psql(OldNames.in(version, sql), target.answerTimeout().plus(loginTimeout), "08006")
                         .split("\0", -1);
         List<Row> rows = new ArrayList<>();
         for (int i = 0; i < records.length - 1; i++) {
@@ -195,7 +201,7 @@ final class LibpqSession implements RemoteSession {
                                                     "--no-sync",
                                                     "--directory=" + login.directory(),
                                                     "--endpos=" + start.plus(length - 1))),
-                            SEGMENT_TIMEOUT);
+                            SEGMENT_TIMEOUT.plus(loginTimeout.minus(CONNECT_TIMEOUT)));
             if (result.exitCode() == CommandResult.TIMED_OUT) {
                 return false;
             }

@@ -136,7 +136,8 @@ public final class Logins {
                 false,
                 ANSWER_TIMEOUT,
                 STATEMENT_TIMEOUT,
-                SessionOptions.ofVersion(data.version().number(), clients.isSuperuser(role)));
+                SessionOptions.ofVersion(data.version().number(), clients.isSuperuser(role)),
+                false);
     }
 
     /// Returns the connection target with which a standby streams.
@@ -157,6 +158,12 @@ public final class Logins {
     /// Logs in to another server wherever libpq can.
     public RemoteSession open(Sql.Target target) throws SQLException {
         return RemoteLogin.open(clients, target);
+    }
+
+    /// The same for a step of a rewind or a clone, which waits for the login as long as `pg_rewind`
+    /// and `pg_basebackup` do. The HA cycle must not call this.
+    public RemoteSession openForRepair(Sql.Target target) throws SQLException {
+        return open(target.forRepair());
     }
 
     /// Logs in with `psql`, and so exactly as PostgreSQL's programs do.

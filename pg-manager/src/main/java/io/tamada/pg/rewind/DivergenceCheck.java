@@ -5,6 +5,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.data.DataStore;
@@ -42,6 +43,7 @@ public final class DivergenceCheck {
     private final WalRecords wal;
     private final Logins logins;
     private final RewindSource source;
+    private final ComparisonLogin login;
     private final ServerRole role;
     private final DataDirectory data;
 
@@ -64,6 +66,7 @@ public final class DivergenceCheck {
         this.logins = logins;
         this.source = source;
         this.role = role;
+        login = new ComparisonLogin(source);
         data = store.directory();
     }
 
@@ -85,7 +88,7 @@ public final class DivergenceCheck {
                     local == null
                             ? new Divergence.Undecided(
                                     "could not determine the end of the local WAL")
-                            : compare(local, replayed, source.checks().primaryOf(address), by);
+                            : compare(local, replayed, address, by);
             return found instanceof Divergence.Undecided
                             && upstream instanceof Upstream.Remote
                             && isWithinAny(replayed, address, by)
@@ -109,7 +112,7 @@ public final class DivergenceCheck {
             if (by.hasPassed()) {
                 break;
             }
-            try (RemoteSession connection = source.asReplication(one)) {
+            try (RemoteSession connection = source.quicklyAsReplication(one)) {
                 SourceHistory.Identity theirs = SourceHistory.Identity.of(connection);
                 String within =
                         "SELECT pg_is_in_recovery() AND pg_last_wal_replay_lsn() <= "
@@ -215,11 +218,7 @@ public final class DivergenceCheck {
 
     private Divergence compare(Local local, boolean replayed, ServerAddress address, Deadline by)
             throws SQLException, InterruptedException {
-        try (RemoteSession connection = source.asReplication(address)) {
-            String refused = source.checks().refusal(address, connection);
-            if (refused != null) {
-                return new Divergence.Undecided(refused);
-            }
+        try (RemoteSession connection = login.open(address)) {
             SourceHistory remote = SourceHistory.read(connection);
             WalComparison comparison =
                     new WalComparison(
@@ -240,6 +239,8 @@ public final class DivergenceCheck {
                             ? wal.endOfLast(local.timeline(), local.position(), by.remaining())
                             : null;
             return comparison.verdict(differs, end, !replayed && strays(comparison, by));
+        } catch (ComparisonLogin.NotPrimaryException e) {
+            return new Divergence.Undecided(Errors.text(e));
         }
     }
 

@@ -42,15 +42,29 @@ public final class RewindSource {
     }
 
     RemoteSession asReplication(ServerAddress source) throws SQLException {
+        return logins.openForRepair(logins.replication(source));
+    }
+
+    /// Logs in with the usual short timeout, for a caller that the HA cycle waits for.
+    RemoteSession quicklyAsReplication(ServerAddress source) throws SQLException {
         return logins.open(logins.replication(source));
     }
 
+    /// Whether the server answers a login within the usual short timeout, even with a refusal.
+    boolean responds(ServerAddress source) {
+        try (RemoteSession _ = logins.open(logins.asRewind(source))) {
+            return true;
+        } catch (SQLException e) {
+            return !Sql.isUnanswered(e);
+        }
+    }
+
     RemoteSession asRewind(ServerAddress source) throws SQLException {
-        return logins.open(logins.asRewind(source));
+        return logins.openForRepair(logins.asRewind(source));
     }
 
     RemoteSession asRewind(ServerAddress source, Duration timeout) throws SQLException {
-        return logins.open(logins.asRewind(source).withTimeout(timeout));
+        return logins.openForRepair(logins.asRewind(source).withTimeout(timeout));
     }
 
     /// Returns the login for `pg_rewind`.

@@ -8,10 +8,7 @@ import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.sql.ConnInfo;
-import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
-import io.tamada.pg.sql.Sql;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +58,7 @@ public final class StalledRewind {
             Wait.pause(SAMPLE);
             stalled = meter.stalled();
         } while (!stalled.isZero() && stalled.compareTo(IDLE) < 0 && orphans.on() != null);
-        if (stalled.compareTo(IDLE) >= 0 && !responds(used)) {
+        if (stalled.compareTo(IDLE) >= 0 && !source.responds(used)) {
             orphans.endRewind(
                     "it makes no progress, and its source " + used.urlForm() + " does not respond");
         }
@@ -79,13 +76,5 @@ public final class StalledRewind {
             }
         }
         return null;
-    }
-
-    private boolean responds(ServerAddress address) {
-        try (RemoteSession _ = source.asRewind(address)) {
-            return true;
-        } catch (SQLException e) {
-            return !Sql.isUnanswered(e);
-        }
     }
 }

@@ -57,7 +57,9 @@ public final class SourceCheck {
         if (cluster == null || address == null) {
             return null;
         }
-        try (RemoteSession connection = logins.open(logins.replication(address))) {
+        Sql.Target target = logins.replication(address);
+        boolean isRepair = !(task instanceof PostgresTask.CopyLogicalSlots);
+        try (RemoteSession connection = logins.open(isRepair ? target.forRepair() : target)) {
             String found = SourceHistory.Identity.of(connection).systemId();
             return found.equals(cluster.value())
                     ? null
@@ -89,21 +91,33 @@ public final class SourceCheck {
 
     /// Returns null if the server is a primary, otherwise why it cannot be used.
     public @Nullable String refusal(ServerAddress address) throws SQLException {
-        try (RemoteSession connection = logins.open(logins.replication(address))) {
-            return refusal(address, connection);
+        try (RemoteSession connection = logins.openForRepair(logins.replication(address))) {
+            return refusalForRepair(address, connection);
         }
     }
 
+    /// The same with an open replication connection.
+    public @Nullable String refusalForRepair(ServerAddress address, RemoteSession replication)
+            throws SQLException {
+        return refusal(logins.asRewind(address).forRepair(), replication);
+    }
+
+    /// The same for a caller that cannot wait for a slow login.
     public @Nullable String refusal(ServerAddress address, RemoteSession replication)
             throws SQLException {
-        return isInRecovery(address, replication)
-                ? "the source " + address.urlForm() + " is in recovery"
+        return refusal(logins.asRewind(address), replication);
+    }
+
+    private @Nullable String refusal(Sql.Target asRewind, RemoteSession replication)
+            throws SQLException {
+        return isInRecovery(asRewind, replication)
+                ? "the source " + asRewind.address().urlForm() + " is in recovery"
                 : null;
     }
 
     /// A replication connection accepts `SHOW` since PostgreSQL 10. If the result is ambiguous,
     /// queries as the rewind role, provided that it may log in.
-    private boolean isInRecovery(ServerAddress address, RemoteSession replication)
+    private boolean isInRecovery(Sql.Target asRewind, RemoteSession replication)
             throws SQLException {
         int major = replication.major();
         if (major >= 14) {
@@ -112,7 +126,7 @@ public final class SourceCheck {
         if (major >= 10 && "off".equals(replication.one("SHOW default_transaction_read_only"))) {
             return "on".equals(replication.one("SHOW transaction_read_only"));
         }
-        try (RemoteSession connection = logins.open(logins.asRewind(address))) {
+        try (RemoteSession connection = logins.open(asRewind)) {
             return "t".equals(connection.one("SELECT pg_is_in_recovery()"));
         } catch (SQLException e) {
             if (Sql.isLoginRefused(e)) {
@@ -128,7 +142,7 @@ public final class SourceCheck {
     /// @return null if the source is ready, otherwise the reason
     public @Nullable String notCheckpointed(ServerAddress address)
             throws SQLException, InterruptedException {
-        try (RemoteSession connection = logins.open(logins.asRewind(address))) {
+        try (RemoteSession connection = logins.openForRepair(logins.asRewind(address))) {
             if (!"f".equals(connection.one("SELECT pg_is_in_recovery()"))) {
                 return "the source " + address.urlForm() + " is in recovery";
             }
@@ -153,11 +167,11 @@ public final class SourceCheck {
     private boolean checkpoint(ServerAddress address, RemoteSession like)
             throws SQLException, InterruptedException {
         Duration timeout = Duration.ofMinutes(30);
+        Sql.Target target = logins.asRewind(address).forRepair();
         if (like instanceof DriverSession) {
-            return Checkpoint.run(logins.asRewind(address), timeout, () -> !responds(like));
+            return Checkpoint.run(target, timeout, () -> !responds(like));
         }
-        try (RemoteSession session =
-                logins.openWithLibpq(logins.asRewind(address).withTimeout(timeout))) {
+        try (RemoteSession session = logins.openWithLibpq(target.withTimeout(timeout))) {
             session.rows("CHECKPOINT");
             return true;
         }

@@ -1,6 +1,7 @@
 package io.tamada.pg.sql;
 
 import io.tamada.pg.internal.Credentials;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A libpq connection string, built key by key and written in a fixed order.
 public final class ConnInfo {
+    /// How long PostgreSQL's programs wait for a login.
+    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
     private static final List<String> ORDER =
             List.of(
@@ -99,7 +102,7 @@ public final class ConnInfo {
     /// Ends the connection when the other host has not responded for 30 s. The kernel's default for
     /// one that only waits is more than two hours.
     public ConnInfo withKeepalives() {
-        return put("connect_timeout", "30")
+        return put("connect_timeout", Long.toString(CONNECT_TIMEOUT.toSeconds()))
                 .put("keepalives_idle", "10")
                 .put("keepalives_interval", "5")
                 .put("keepalives_count", "4")

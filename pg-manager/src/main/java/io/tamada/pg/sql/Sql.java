@@ -49,6 +49,7 @@ public final class Sql {
     /// @param readWriteOnly whether to select, among several hosts, the one that accepts writes
     /// @param statementTimeout zero for none
     /// @param options those that depend on the version and the role
+    /// @param isForRepair see [#forRepair]
     public record Target(
             ServerAddress address,
             boolean isLocal,
@@ -59,7 +60,28 @@ public final class Sql {
             boolean readWriteOnly,
             Duration answerTimeout,
             Duration statementTimeout,
-            String options) {
+            String options,
+            boolean isForRepair) {
+        /// Returns this target with the login timeout of `pg_rewind`.
+        public Target forRepair() {
+            return new Target(
+                    address,
+                    isLocal,
+                    database,
+                    role,
+                    applicationName,
+                    replication,
+                    readWriteOnly,
+                    answerTimeout,
+                    statementTimeout,
+                    options,
+                    true);
+        }
+
+        /// Returns how long to wait for the login, given how long other work does.
+        public Duration loginTimeout(Duration usual) {
+            return isForRepair ? ConnInfo.CONNECT_TIMEOUT : usual;
+        }
 
         public Target at(ServerAddress other) {
             return new Target(
@@ -72,7 +94,8 @@ public final class Sql {
                     readWriteOnly,
                     answerTimeout,
                     statementTimeout,
-                    options);
+                    options,
+                    isForRepair);
         }
 
         public Target replicating(Replication value) {
@@ -86,7 +109,8 @@ public final class Sql {
                     readWriteOnly,
                     answerTimeout,
                     statementTimeout,
-                    options);
+                    options,
+                    isForRepair);
         }
 
         public Target into(String otherDatabase) {
@@ -100,7 +124,8 @@ public final class Sql {
                     readWriteOnly,
                     answerTimeout,
                     statementTimeout,
-                    options);
+                    options,
+                    isForRepair);
         }
 
         /// Returns this target with the given response timeout and no statement timeout.
@@ -115,7 +140,8 @@ public final class Sql {
                     readWriteOnly,
                     atMost,
                     Duration.ZERO,
-                    options);
+                    options,
+                    isForRepair);
         }
 
         /// Returns this target for the one of several hosts that accepts writes.
@@ -130,7 +156,8 @@ public final class Sql {
                     address.host().contains(","),
                     answerTimeout,
                     statementTimeout,
-                    options);
+                    options,
+                    isForRepair);
         }
     }
 
@@ -188,6 +215,12 @@ public final class Sql {
         long connectSeconds = Math.min(seconds, 5);
         p.setProperty("connectTimeout", Long.toString(connectSeconds));
         p.setProperty("loginTimeout", "0");
+        Duration loginTimeout = target.loginTimeout(Duration.ofSeconds(connectSeconds));
+        if (target.isForRepair()) {
+            // With log_hostname, the server looks up the name before it answers these requests.
+            p.setProperty("sslResponseTimeout", Long.toString(loginTimeout.toMillis()));
+            p.setProperty("gssResponseTimeout", Long.toString(loginTimeout.toMillis()));
+        }
         p.setProperty("tcpKeepAlive", "true");
         p.setProperty("ApplicationName", target.applicationName());
         p.setProperty("preferQueryMode", "simple");
@@ -208,7 +241,7 @@ public final class Sql {
         Connection connection =
                 LOGINS.open(
                         target,
-                        Duration.ofSeconds(connectSeconds),
+                        loginTimeout,
                         beside,
                         atMost -> {
                             p.setProperty("socketTimeout", Long.toString(atMost.toSeconds()));

@@ -133,7 +133,8 @@ class LibpqVariablesTest {
                                 false,
                                 Cluster.TIMEOUT,
                                 Cluster.TIMEOUT,
-                                ""))
+                                "",
+                                false))
                 .close();
     }
 
