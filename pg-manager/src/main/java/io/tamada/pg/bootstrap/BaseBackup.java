@@ -16,6 +16,7 @@ import io.tamada.pg.os.Wait;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ProgramOptions;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.pg.source.SourceContent;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.RemoteSession;
@@ -95,25 +96,30 @@ public final class BaseBackup {
     @Nullable Obstacle obstacle(ServerAddress source, ProgramOptions options, Intent intent)
             throws IOException, InterruptedException {
         CloneObstacles obstacles = new CloneObstacles(settings.get(), data);
-        Obstacle login = obstacles.ofLogin(() -> !admitsWithoutCertificate(source));
+        Obstacle login = obstacles.ofLogin(() -> needsCertificate(source));
         if (login != null) {
             return login;
         }
         try (RemoteSession session =
-                logins.open(logins.asRewind(source).withTimeout(SourceContent.TIMEOUT))) {
+                logins.openForRepair(logins.asRewind(source).withTimeout(SourceContent.TIMEOUT))) {
             return obstacles.ofBaseBackup(
                     layout(source, options, intent), options, new SourceContent(session));
-        } catch (SQLException _) {
-            return obstacles.withoutSource(options);
+        } catch (SQLException e) {
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "Skipped the checks of the source before the base backup: {0}",
+                    Sql.problem(e));
+            return null;
         }
     }
 
-    private boolean admitsWithoutCertificate(ServerAddress source) {
+    /// Only a refusal proves it: a source that is busy or unreachable shows nothing.
+    private boolean needsCertificate(ServerAddress source) {
         Credentials role = settings.get().replication.withoutCertificate();
-        try (RemoteSession _ = logins.open(logins.replication(source, role))) {
-            return true;
-        } catch (SQLException _) {
+        try (RemoteSession _ = logins.openForRepair(logins.replication(source, role))) {
             return false;
+        } catch (SQLException e) {
+            return LoginRehearsal.isRefusal(e);
         }
     }
 
@@ -243,7 +249,7 @@ public final class BaseBackup {
                         Sql.literal(settings.get().name.value()),
                         ownSlot ? 1 : 0,
                         Sql.literal(SlotNames.of(settings.get().name)));
-        try (RemoteSession connection = logins.open(logins.asRewind(source))) {
+        try (RemoteSession connection = logins.openForRepair(logins.asRewind(source))) {
             String lacking = connection.one(query);
             return lacking == null || lacking.isEmpty()
                     ? null

@@ -13,14 +13,13 @@ import io.tamada.pg.source.SourceContent;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,11 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
                 BackupLayout layout = BackupLayout.like(data.links(), options);
                 obstacle = layout.mountPoint(data.root());
                 obstacle = obstacle != null ? obstacle : ofLogin(() -> true);
-                obstacle = obstacle != null ? obstacle : ofLayout(layout, options, null);
+                obstacle =
+                        obstacle != null
+                                ? obstacle
+                                : ofLayout(
+                                        layout, (_, directory) -> isInherited(directory, options));
             }
             if (obstacle == null) {
                 return null;
@@ -88,17 +91,19 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
         Credentials role = settings.replication;
         Map<String, Path> lost = new HashMap<>(role.files());
         lost.values().removeIf(file -> data.nameOf(file) == null || !Files.exists(file));
-        String key = "sslkey";
-        if (role.tls().getOrDefault("sslmode", "").startsWith("verify")
-                && lost.containsKey("sslrootcert")) {
+        String mode = role.tls().getOrDefault("sslmode", "");
+        String key = null;
+        if (mode.startsWith("verify") && lost.containsKey("sslrootcert")) {
             key = "sslrootcert";
         } else if (lost.containsKey("sslcert")) {
-            if (!needsCertificate.getAsBoolean()) {
-                return null;
-            }
-            key = "sslcert";
+            key = needsCertificate.getAsBoolean() ? "sslcert" : null;
+        } else if (lost.containsKey("sslkey")) {
+            // A certificate without its key fails the handshake. Other modes go on without TLS.
+            boolean onlyTls = mode.equals("require") || mode.startsWith("verify");
+            boolean fails = onlyTls && role.files().containsKey("sslcert");
+            key = fails || needsCertificate.getAsBoolean() ? "sslkey" : null;
         }
-        return lost.containsKey(key)
+        return key != null
                 ? new Obstacle(
                         "pg_basebackup needs %s to log in, which would be deleted with the data"
                                 .formatted(lost.get(key)),
@@ -106,19 +111,13 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
                 : null;
     }
 
-    /// For a source that does not admit the rewind role.
-    @Nullable Obstacle withoutSource(ProgramOptions options) throws IOException {
-        return ofLayout(BackupLayout.like(data.links(), options), options, null);
-    }
-
     @Nullable Obstacle ofBaseBackup(
             BackupLayout layout, ProgramOptions options, SourceContent source) {
         for (Check check :
                 List.<Check>of(
-                        () -> ofLayout(layout, options, source),
+                        () -> ofLayout(layout, (name, _) -> isSent(name, source)),
                         () -> ofTargets(layout),
                         () -> ofServer(source, options),
-                        () -> ofFiles(source),
                         () -> space(source))) {
             try {
                 Obstacle obstacle = check.obstacle();
@@ -137,13 +136,14 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
 
     /// `pg_basebackup` first creates the WAL and tablespace directories. It then fails on one that
     /// is no longer empty, or that the source sends as a part of its data directory.
-    private @Nullable Obstacle ofLayout(
-            BackupLayout layout, ProgramOptions options, @Nullable SourceContent source) {
+    ///
+    /// @param isSent tests a directory in the data directory, by its name there and its path
+    private @Nullable Obstacle ofLayout(BackupLayout layout, BiPredicate<String, Path> isSent) {
         String remedy =
                 "give it another place with tablespace-mapping or waldir in postgresql.basebackup";
         for (Path directory : layout.outside()) {
             String name = data.nameOf(directory);
-            if (name != null && isSent(name, directory, options, source)) {
+            if (name != null && isSent.test(name, directory)) {
                 return new Obstacle(
                         "pg_basebackup cannot create %s, because it is inside the data directory"
                                 .formatted(directory),
@@ -165,15 +165,17 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
         return null;
     }
 
-    private static boolean isSent(
-            String name, Path directory, ProgramOptions options, @Nullable SourceContent source) {
+    private static boolean isSent(String name, SourceContent source) {
         try {
-            if (source != null) {
-                return source.has(Path.of(name).getName(0).toString());
-            }
+            return source.has(Path.of(name).getName(0).toString());
         } catch (SQLException _) {
             // The role may not examine files.
+            return false;
         }
+    }
+
+    /// Whether the member has this directory from its source, and not from an option.
+    private static boolean isInherited(Path directory, ProgramOptions options) {
         return !directory.equals(options.walDirectory())
                 && options.values("tablespace-mapping").stream()
                         .noneMatch(mapping -> mapping.endsWith("=" + directory));
@@ -225,50 +227,20 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
                 : null;
     }
 
-    /// A base backup skips symbolic links, and the source probably has those of this member.
-    private @Nullable Obstacle ofFiles(SourceContent source) throws IOException, SQLException {
-        List<String> skipped = new ArrayList<>(List.of("pg_wal", "pg_xlog"));
-        skipped.addAll(
-                DataDirectory.names(data.root(), name -> Files.isSymbolicLink(data.file(name))));
-        String unreadable = source.unreadable(skipped);
-        if (unreadable != null) {
-            return new Obstacle(
-                    "the source cannot read all of its data directory (%s)".formatted(unreadable),
-                    "remove that file there, or change its owner");
-        }
-        String name = source.longName(skipped);
-        return name == null
-                ? null
-                : new Obstacle(
-                        "the source's file %s has too long a name for a base backup"
-                                .formatted(name),
-                        "remove or rename it");
-    }
-
     /// Counts only what is certain to be needed, and all that the deletion may free.
     private @Nullable Obstacle space(SourceContent source) throws IOException, SQLException {
         long lacking = Mounts.shortage(data.root(), source.tableBytes());
         if (lacking == 0) {
             return null;
         }
-        AtomicLong freed = new AtomicLong();
-        FileTrees.each(data.root(), entry -> addSize(entry, freed));
+        lacking -= FileTrees.size(data.root());
         for (Path target : data.links().values()) {
-            FileTrees.each(target, entry -> addSize(entry, freed));
+            lacking -= FileTrees.size(target);
         }
-        return lacking > freed.get()
+        return lacking > 0
                 ? new Obstacle(
                         "the source's tables do not fit into " + data.root(),
-                        "free at least %s MB"
-                                .formatted(Math.ceilDiv(lacking - freed.get(), 1 << 20)))
+                        "free at least %s MB".formatted(Math.ceilDiv(lacking, 1 << 20)))
                 : null;
-    }
-
-    private static void addSize(Path path, AtomicLong sum) throws IOException {
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            FileTrees.each(path, entry -> addSize(entry, sum));
-        } else {
-            sum.addAndGet(path.toFile().length());
-        }
     }
 }

@@ -5,7 +5,10 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Walks and deletes directories of any size. The `lost+found` of a mount point is left alone.
 public final class FileTrees {
@@ -30,6 +33,26 @@ public final class FileTrees {
             }
         } catch (DirectoryIteratorException e) {
             throw new IOException("could not list " + directory, e);
+        }
+    }
+
+    /// Returns the size of the files in a directory and below it, without following symbolic links
+    /// there.
+    public static long size(Path directory) throws IOException {
+        AtomicLong sum = new AtomicLong();
+        each(directory, entry -> sum.addAndGet(sizeOfEntry(entry)));
+        return sum.get();
+    }
+
+    private static long sizeOfEntry(Path entry) throws IOException {
+        try {
+            BasicFileAttributes file =
+                    Files.readAttributes(
+                            entry, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return file.isDirectory() ? size(entry) : file.size();
+        } catch (NoSuchFileException _) {
+            // A running server has removed it.
+            return 0;
         }
     }
 

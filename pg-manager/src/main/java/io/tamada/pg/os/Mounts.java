@@ -98,6 +98,12 @@ public final class Mounts {
                                 Character.toString(Integer.parseInt(code.group(1), 8))));
     }
 
+    /// Whether two paths are on one file system, or would be if they were created.
+    public static boolean shareVolume(Path one, Path other) throws IOException {
+        return Files.getAttribute(nearestExisting(one), "unix:dev")
+                .equals(Files.getAttribute(nearestExisting(other), "unix:dev"));
+    }
+
     /// Returns how many of so many bytes do not fit into a directory. It is 0 if the file system
     /// may compress them.
     public static long shortage(Path directory, long bytes) throws IOException {

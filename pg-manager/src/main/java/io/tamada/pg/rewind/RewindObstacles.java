@@ -3,6 +3,7 @@ package io.tamada.pg.rewind;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.UnusualFile;
+import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.source.RemoteWal;
 import io.tamada.pg.source.SourceContent;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -198,25 +200,42 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
                         .anyMatch(name -> name.matches("\\.s\\.PGSQL\\.\\d+"))) {
             return "pg_rewind cannot copy the socket in the source's data directory: change its unix_socket_directories";
         }
-        String unreadable = source.unreadable(List.of());
+        String unreadable = source.unreadable();
         return unreadable == null
                 ? null
                 : "the source cannot read all of its data directory (%s): remove that file there, or change its owner"
                         .formatted(unreadable);
     }
 
-    /// `pg_rewind` copies all WAL of the source before it removes any of its own.
+    /// Counts only what is certain to be needed, and all that the rewind may free.
     private @Nullable String space() throws IOException, SQLException {
-        Set<String> own = Set.copyOf(DataDirectory.names(data.walDirectory(), _ -> true));
-        long needed =
-                data.segmentSize()
-                        * RemoteWal.names(source.session()).stream()
-                                .filter(name -> name.matches("[0-9A-F]{24}") && !own.contains(name))
-                                .count();
-        long lacking = Mounts.shortage(data.walDirectory(), needed);
+        Path wal = data.walDirectory();
+        long newWal = RepairSpace.newWal(data, Set.copyOf(RemoteWal.names(source.session())));
+        if (Mounts.shortage(wal, newWal) == 0) {
+            // This spares most rewinds the measuring of every table file.
+            return null;
+        }
+        long lacking =
+                Mounts.shortage(
+                        wal, RepairSpace.on(wal, data, source).leastForRewind(otherFiles()));
         return lacking > 0
                 ? "the source's WAL does not fit into %s: free at least %s MB"
-                        .formatted(data.walDirectory(), Math.ceilDiv(lacking, 1 << 20))
+                        .formatted(wal, Math.ceilDiv(lacking, 1 << 20))
                 : null;
+    }
+
+    /// Returns the size of all that is on the WAL's volume, except the WAL and the default
+    /// tablespace.
+    private long otherFiles() throws IOException {
+        List<Path> entries = new ArrayList<>(DataDirectory.entries(data.root()));
+        entries.addAll(DataDirectory.entries(data.file("pg_tblspc")));
+        entries.removeAll(List.of(data.walDirectory(), data.file("base")));
+        long bytes = 0;
+        for (Path entry : entries) {
+            if (Mounts.shareVolume(entry, data.walDirectory())) {
+                bytes += Files.isDirectory(entry) ? FileTrees.size(entry) : entry.toFile().length();
+            }
+        }
+        return bytes;
     }
 }

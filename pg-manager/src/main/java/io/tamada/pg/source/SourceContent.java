@@ -1,7 +1,6 @@
 package io.tamada.pg.source;
 
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.UnusualFile;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
@@ -21,6 +20,25 @@ public record SourceContent(RemoteSession session) {
     public static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private static final String ACCESS_DENIED = "42501";
+
+    private static final String OPEN_FILES =
+            """
+            WITH RECURSIVE files (path, size, isdir) AS (
+                SELECT name, size, isdir FROM pg_ls_dir('.', true, false) name,
+                    pg_stat_file(CASE WHEN name !~ %1$s THEN name END, true)
+                UNION ALL
+                SELECT path || '/' || name, file.size, file.isdir
+                FROM files, pg_ls_dir(CASE WHEN files.isdir AND path !~ %2$s THEN path END, true, false) name,
+                    pg_stat_file(CASE WHEN name !~ %1$s THEN path || '/' || name END, true) file)
+            SELECT count(pg_read_binary_file(CASE WHEN size > 0 AND NOT isdir THEN path END, 0, 0, true))
+            FROM files\
+            """
+                    .formatted(
+                            Sql.literal("^(" + DataDirectory.NEVER_COPIED + ")$"),
+                            Sql.literal(
+                                    "^(base|pg_tblspc|pg_replslot|pg_stat_tmp|pg_dynshmem|pg_notify|pg_serial|pg_snapshots|pg_subtrans)$|/"
+                                            + DataDirectory.VERSION_DIRECTORY
+                                            + "$"));
 
     /// Returns the tablespace locations by OID.
     public Map<String, String> tablespaces() throws SQLException {
@@ -54,18 +72,17 @@ public record SourceContent(RemoteSession session) {
 
     /// Opens each file that is not empty, except for the tables. Opening a named pipe would block.
     ///
-    /// @param skipped entries of the data directory that will not be copied
     /// @return the server's error for a file or directory that it cannot read; null if there is
     ///   none
-    public @Nullable String unreadable(Collection<String> skipped) throws SQLException {
+    public @Nullable String unreadable() throws SQLException {
         // A missing privilege has the same SQLSTATE, and proves nothing about the files.
         session.rows(
                 "SELECT pg_read_binary_file('PG_VERSION', 0, 0, true), pg_stat_file('PG_VERSION', true), pg_ls_dir('pg_tblspc', true, false)");
+        // The planner expects millions of rows, and compiling the query takes far longer than
+        // running it. The setting exists since PostgreSQL 11.
+        session.rows("SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'jit'");
         try {
-            var _ =
-                    files(
-                            skipped,
-                            "count(pg_read_binary_file(CASE WHEN size > 0 AND NOT isdir THEN path END, 0, 0, true))");
+            session.rows(OPEN_FILES);
             return null;
         } catch (SQLException e) {
             if (ACCESS_DENIED.equals(e.getSQLState())) {
@@ -73,38 +90,6 @@ public record SourceContent(RemoteSession session) {
             }
             throw e;
         }
-    }
-
-    /// Returns a path that is too long for a base backup; null if there is none.
-    public @Nullable String longName(Collection<String> skipped) throws SQLException {
-        return files(
-                skipped,
-                "min(path) FILTER (WHERE octet_length(path) > " + UnusualFile.NAME_BYTES_MAX + ")");
-    }
-
-    private @Nullable String files(Collection<String> skipped, String result) throws SQLException {
-        // The planner expects millions of rows, and compiling the query takes far longer than
-        // running it. The setting exists since PostgreSQL 11.
-        session.rows("SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'jit'");
-        return session.one(
-                """
-                WITH RECURSIVE files (path, size, isdir) AS (
-                    SELECT name, size, isdir FROM pg_ls_dir('.', true, false) name,
-                           pg_stat_file(CASE WHEN name <> ALL (%1$s) AND name !~ %2$s THEN name END, true)
-                    UNION ALL
-                    SELECT path || '/' || name, file.size, file.isdir
-                      FROM files, pg_ls_dir(CASE WHEN files.isdir AND path !~ %3$s THEN path END, true, false) name,
-                           pg_stat_file(CASE WHEN name !~ %2$s THEN path || '/' || name END, true) file)
-                SELECT %4$s FROM files WHERE size IS NOT NULL\
-                """
-                        .formatted(
-                                array(skipped),
-                                Sql.literal("^(" + DataDirectory.NEVER_COPIED + ")$"),
-                                Sql.literal(
-                                        "^(base|pg_tblspc|pg_replslot|pg_stat_tmp|pg_dynshmem|pg_notify|pg_serial|pg_snapshots|pg_subtrans)$|/"
-                                                + DataDirectory.VERSION_DIRECTORY
-                                                + "$"),
-                                result));
     }
 
     /// Returns what a base backup copies of the default tablespace: all but the unlogged and

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -303,12 +304,56 @@ class RepairChecksTest extends ServerFixture {
                 "the alarm",
                 _ -> leader.problems().toString().contains("cannot read " + unreadable));
         assertThat(refused(rewind(), "saved/pg_hba.conf").retry()).isTrue();
-        refused(reinitialize(), "saved/pg_hba.conf");
         Files.delete(unreadable);
 
-        write(leader.data().resolve("x".repeat(100)), "x", "rw-------");
-        refused(reinitialize(), "too long a name");
         old.succeed(rewind());
+        follows();
+    }
+
+    /// A base backup skips the link, although SQL functions follow it.
+    @Test
+    void whatIsBehindALinkOnTheSourceDoesNotPreventAClone() throws IOException {
+        diverge();
+        write(folder.resolve("volume/private"), "x", "---------");
+        write(folder.resolve("volume/" + "x".repeat(100)), "x", "rw-------");
+        Files.createSymbolicLink(leader.data().resolve("logs"), folder.resolve("volume"));
+
+        old.succeed(reinitialize());
+
+        follows();
+    }
+
+    /// The delay comes before the first response, like the lookup of `log_hostname`.
+    private void slowDownLogins() {
+        leader.sql("ALTER SYSTEM SET pre_auth_delay = 6");
+        leader.sql("SELECT pg_reload_conf()");
+    }
+
+    @Test
+    void aComparisonOutlastsASlowLoginWithoutWaitingForIt() throws Exception {
+        diverge();
+        slowDownLogins();
+
+        old.await("a comparison that ends early", _ -> compare() instanceof Divergence.Undecided);
+        old.await("the result", _ -> compare() instanceof Divergence.Diverged);
+    }
+
+    private Divergence compare() {
+        try {
+            return old.manager.divergenceFrom(leader.upstream(), old.soon());
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aRewindWaitsForSlowLogins() {
+        diverge();
+        slowDownLogins();
+
+        old.succeed(rewind());
+
         follows();
     }
 
