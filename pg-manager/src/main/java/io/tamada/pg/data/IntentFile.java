@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores an [Intent] on disk, so that it survives a crash of the agent or the host.
 ///
-/// The file is `DATA_DIR.intent`, because the tools require an empty data directory. If the parent
-/// directory is not writable, the file is stored next to the password file.
+/// The file is `DATA_DIR.intent`, because the tools require an empty data directory. If it cannot
+/// be written there, it is in another of the [SidePlaces].
 final class IntentFile {
 
     private static final System.Logger LOG = System.getLogger(IntentFile.class.getName());
@@ -44,9 +44,7 @@ final class IntentFile {
     }
 
     private List<Path> places(SideFile file) {
-        return List.of(
-                file.of(data.root()),
-                settings.get().pgpass.resolveSibling(file.nameElsewhere(data.root())));
+        return SidePlaces.of(file, settings.get()).all();
     }
 
     /// Returns the tablespace locations that an earlier release noted for a base backup that did
@@ -62,7 +60,7 @@ final class IntentFile {
 
     /// Returns when the record is durable.
     ///
-    /// @throws IOException if neither location is writable; the operation must not start then
+    /// @throws IOException if no place is writable; the operation must not start then
     void write(Intent intent) throws IOException {
         Properties p = new Properties();
         p.setProperty("operation", intent.kind().name());
@@ -83,7 +81,7 @@ final class IntentFile {
                 "Work of Tamada on "
                         + data.root()
                         + ". Delete this file if you replace that data by hand.");
-        write(places(SideFile.INTENT), text.toString());
+        write(SideFile.INTENT, text.toString());
         methodEnded();
     }
 
@@ -92,7 +90,7 @@ final class IntentFile {
     ///
     /// @param place the [#place] of the directory when the method began
     void methodRuns(String place) throws IOException {
-        write(places(SideFile.METHOD_NOTE), place);
+        write(SideFile.METHOD_NOTE, place);
     }
 
     void methodEnded() throws IOException {
@@ -130,12 +128,11 @@ final class IntentFile {
         return null;
     }
 
-    private static void write(List<Path> files, String text) throws IOException {
-        try {
-            write(files.getFirst(), text);
-        } catch (IOException e) {
-            write(files.getLast(), text);
-        }
+    private void write(SideFile file, String text) throws IOException {
+        SidePlaces places = SidePlaces.of(file, settings.get());
+        Path written = places.write(place -> write(place, text));
+        // An earlier record in another place would hide this one.
+        delete(places.all().stream().filter(place -> !place.equals(written)).toList());
     }
 
     private static void write(Path file, String text) throws IOException {

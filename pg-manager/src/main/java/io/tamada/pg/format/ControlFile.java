@@ -65,6 +65,11 @@ public final class ControlFile {
             return ControlFile.segmentSize(values);
         }
 
+        /// Returns the primary's `max_connections`; 0 if it is not shown.
+        public int maxConnections() {
+            return Integer.parseInt(values.getOrDefault("max_connections setting", "0"));
+        }
+
         /// The size of a WAL page.
         public int pageSize() {
             return Integer.parseInt(values.getOrDefault("WAL block size", "8192"));

@@ -19,6 +19,8 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.SourceContent;
+import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -131,7 +133,9 @@ public final class DivergedWal {
                     if (found != null && !found.exact()) {
                         commits.mayIncludeCommon();
                     }
-                    return keep(commits, mayBeAcknowledged(wal, fork));
+                    boolean acknowledged =
+                            mayBeAcknowledged(wal, fork) || areTooManyToWait(commits, read);
+                    return keep(commits, acknowledged, roomForRepair(address));
                 }
             }
         }
@@ -236,17 +240,51 @@ public final class DivergedWal {
                 || !cluster.losslessEnds().containsKey(fork.timeline());
     }
 
-    private String keep(LostCommits commits, boolean acknowledged)
+    /// A session has at most one commit that waits for a standby. So any more were acknowledged, as
+    /// with `synchronous_commit = off`.
+    private static boolean areTooManyToWait(
+            LostCommits commits, ControlFile.@Nullable Read control) {
+        return control == null || commits.count() > control.maxConnections();
+    }
+
+    /// Deletes the optional copies of earlier repairs that take room which this one needs.
+    public void makeRoomForRepair(ServerAddress address) {
+        try {
+            new SavedWal(settings.get(), store).makeRoomFor(roomForRepair(address));
+        } catch (IOException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not delete saved WAL to make room: {0}",
+                    Errors.text(e));
+        }
+    }
+
+    private SavedWal.Room roomForRepair(ServerAddress address) {
+        return path -> {
+            try (RemoteSession session = source.asRewind(address, SourceContent.TIMEOUT)) {
+                return RepairSpace.on(path, data, new SourceContent(session)).expected();
+            } catch (IOException | SQLException e) {
+                LOG.log(
+                        System.Logger.Level.INFO,
+                        "Could not measure the room that the repair needs: {0}",
+                        Errors.text(e));
+                return 0;
+            }
+        };
+    }
+
+    private String keep(LostCommits commits, boolean acknowledged, SavedWal.Room repair)
             throws IOException, InterruptedException {
         String sentence = commits.sentence();
         if (commits.isEmpty()) {
             LOG.log(System.Logger.Level.INFO, sentence);
             return sentence;
         }
-        sentence += acknowledged ? "" : "; they were still waiting for a synchronous standby";
+        sentence +=
+                acknowledged ? "" : "; they were probably still waiting for a synchronous standby";
         SavedWal saved = new SavedWal(settings.get(), store);
         try {
-            sentence += "; their WAL is saved in " + saved.save(commits, acknowledged);
+            sentence += "; their WAL is saved in " + saved.save(commits, acknowledged, repair);
         } catch (IOException e) {
             if (acknowledged) {
                 throw new IOException(

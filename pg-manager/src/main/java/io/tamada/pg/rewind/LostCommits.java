@@ -76,7 +76,7 @@ final class LostCommits implements AutoCloseable {
         }
     }
 
-    private void count(Commit commit) {
+    private void add(Commit commit) {
         first = Objects.requireNonNullElse(first, commit);
         last = commit;
         count++;
@@ -87,6 +87,11 @@ final class LostCommits implements AutoCloseable {
     void mayIncludeCommon() {
         doubt =
                 "The source may have the first of them: it has removed the WAL that would show that";
+    }
+
+    /// Returns how many were found.
+    long count() {
+        return count;
     }
 
     /// Whether there certainly is none.
@@ -205,7 +210,7 @@ final class LostCommits implements AutoCloseable {
                         last,
                         Lsn.max(from, first.start()),
                         end == null || end.isAfter(last.end()) ? last.end() : end,
-                        this::count,
+                        this::add,
                         READING_MAX);
         if (first.start().isAfter(from)) {
             return missing(timeline, from);

@@ -4,6 +4,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.data.DataStore;
+import io.tamada.pg.data.SidePlaces;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.FileTrees;
@@ -20,7 +21,6 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// The directories with the WAL of commits that a rewind or a clone has discarded.
 ///
 /// None is inside the data or the WAL directory: `pg_rewind` would delete it, and a base backup
-/// needs them empty. Among the places are both of those for the intent record, without which
-/// neither operation begins.
+/// needs them empty. Among the places are all of those for the intent record, without which neither
+/// operation begins.
 final class SavedWal {
 
     private static final System.Logger LOG = System.getLogger(SavedWal.class.getName());
@@ -38,7 +38,8 @@ final class SavedWal {
     /// Clients may have seen these commits acknowledged. Only an operator deletes them.
     private static final String LOST = ".lost";
 
-    /// No client has. The oldest make room for new ones.
+    /// Probably no client has. These copies are optional: they make room for newer ones, and for a
+    /// repair.
     private static final String UNCONFIRMED = ".unconfirmed";
 
     private static final String INCOMPLETE = ".incomplete";
@@ -51,6 +52,11 @@ final class SavedWal {
     private static final long RESERVE_BYTES = 64L << 20;
 
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
+
+    /// Returns how many bytes the repair needs on the volume of a path.
+    interface Room {
+        long on(Path path);
+    }
 
     private final ServerSettings settings;
     private final DataStore store;
@@ -70,8 +76,10 @@ final class SavedWal {
     /// Saves commits durably in the first place that takes them, unless an earlier attempt has.
     ///
     /// @param acknowledged whether clients may have seen them acknowledged
+    /// @param repair what the copy leaves free unless they may have been
     /// @return their directory
-    Path save(LostCommits commits, boolean acknowledged) throws IOException, InterruptedException {
+    Path save(LostCommits commits, boolean acknowledged, Room repair)
+            throws IOException, InterruptedException {
         String stem = prefix() + commits.name();
         String kind = acknowledged ? LOST : UNCONFIRMED;
         List<Path> files = commits.files();
@@ -90,30 +98,33 @@ final class SavedWal {
         for (Path left : find(INCOMPLETE)) {
             FileTrees.delete(left);
         }
-        List<String> problems = new ArrayList<>();
-        for (Path place : byPreference()) {
-            try {
-                check(place, (acknowledged ? bytes : 2 * bytes) + RESERVE_BYTES);
-                if (!isUsable(DurableFiles.createDirectories(place))) {
-                    throw new IOException("it belongs to another user");
-                }
-                Path directory = place.resolve(stem + kind);
-                write(commits, files, place.resolve(stem + INCOMPLETE), directory);
-                problems.forEach(problem ->
-                        LOG.log(System.Logger.Level.INFO, "Could not save WAL in {0}", problem));
-                return directory;
-            } catch (IOException e) {
-                if (Thread.interrupted()) {
-                    throw new InterruptedException();
-                }
-                problems.add(place + " (" + Errors.text(e) + ")");
+        SidePlaces.Writer writer =
+                place -> {
+                    check(place, bytes + RESERVE_BYTES);
+                    if (!acknowledged) {
+                        check(place, 2 * bytes + RESERVE_BYTES + repair.on(place));
+                    }
+                    if (!isUsable(DurableFiles.createDirectories(place))) {
+                        throw new IOException("it belongs to another user");
+                    }
+                    write(
+                            commits,
+                            files,
+                            place.resolve(stem + INCOMPLETE),
+                            place.resolve(stem + kind));
+                };
+        try {
+            return byPreference().write(writer).resolve(stem + kind);
+        } catch (IOException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
             }
+            throw e;
         }
-        throw new IOException("no place for it: " + String.join(", ", problems));
     }
 
     private static void write(LostCommits commits, List<Path> files, Path work, Path directory)
-            throws IOException, InterruptedException {
+            throws IOException {
         try {
             DurableFiles.createDirectories(work);
             commits.list(work.resolve(LIST));
@@ -133,6 +144,9 @@ final class SavedWal {
                     DurableFiles.move(file, copy(file, directory));
                 }
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
         } finally {
             FileTrees.delete(work);
         }
@@ -144,16 +158,12 @@ final class SavedWal {
 
     /// Returns why not even one segment could be saved; null if it could. Changes nothing.
     @Nullable String obstacle() {
-        List<String> problems = new ArrayList<>();
-        for (Path place : places()) {
-            try {
-                check(place, data.segmentSize() + RESERVE_BYTES);
-                return null;
-            } catch (IOException e) {
-                problems.add(place + " (" + Errors.text(e) + ")");
-            }
+        try {
+            var _ = places().write(place -> check(place, data.segmentSize() + RESERVE_BYTES));
+            return null;
+        } catch (IOException e) {
+            return Errors.text(e);
         }
-        return String.join(", ", problems);
     }
 
     private void check(Path place, long bytes) throws IOException {
@@ -186,16 +196,26 @@ final class SavedWal {
         for (Path directory : earlier) {
             total += size(DataDirectory.entries(directory));
             if (++count > UNCONFIRMED_MAX || total > UNCONFIRMED_BYTES_MAX) {
-                LOG.log(
-                        System.Logger.Level.INFO,
-                        "Deleting {0} to make room for newer WAL",
-                        directory);
-                store.delete(
-                        Action.DELETE_UNCONFIRMED_WAL,
-                        "newer WAL needs the room",
-                        List.of(directory));
+                delete(directory, "newer WAL needs the room");
             }
         }
+    }
+
+    /// Deletes the unconfirmed commits that take room which a repair needs, the oldest first.
+    void makeRoomFor(Room repair) throws IOException {
+        List<Path> copies = find(UNCONFIRMED);
+        copies.sort(Comparator.comparingLong(directory -> directory.toFile().lastModified()));
+        for (Path directory : copies) {
+            long needed = repair.on(directory);
+            if (needed > 0 && directory.toFile().getUsableSpace() < needed + RESERVE_BYTES) {
+                delete(directory, "a repair needs the room");
+            }
+        }
+    }
+
+    private void delete(Path directory, String why) throws IOException {
+        LOG.log(System.Logger.Level.INFO, "Deleting {0}, because {1}", directory, why);
+        store.delete(Action.DELETE_UNCONFIRMED_WAL, why, List.of(directory));
     }
 
     private static long size(List<Path> files) {
@@ -208,7 +228,7 @@ final class SavedWal {
                 Pattern.compile(
                         Pattern.quote(prefix()) + "timeline-[-0-9A-Fa-f]+" + Pattern.quote(kind));
         List<Path> found = new ArrayList<>();
-        for (Path place : places()) {
+        for (Path place : places().lasting()) {
             if (isUsable(place)) {
                 for (String name : DataDirectory.names(place, own.asMatchPredicate())) {
                     Path directory = place.resolve(name);
@@ -247,33 +267,22 @@ final class SavedWal {
         return place.equals(settings.keepDivergedWal);
     }
 
-    /// A container's own file system is deleted with the container, so it comes last.
-    private List<Path> byPreference() {
-        return places().stream()
-                .sorted(
-                        Comparator.comparing(place ->
-                                !isConfigured(place) && fileSystem(place).equals("overlay")))
-                .toList();
+    private SidePlaces places() {
+        return new SidePlaces(
+                data,
+                Stream.concat(
+                                Stream.ofNullable(settings.keepDivergedWal),
+                                SidePlaces.ofLarge(SideFile.DIVERGED_WAL, settings).all().stream())
+                        .distinct()
+                        .toList());
     }
 
-    private List<Path> places() {
-        Path root = data.root();
-        Path real = Mounts.target(root);
-        Path wal = Mounts.target(data.walDirectory());
-        String unique = SideFile.DIVERGED_WAL.nameElsewhere(root);
-        return Stream.of(
-                        settings.keepDivergedWal,
-                        SideFile.DIVERGED_WAL.of(root),
-                        SideFile.DIVERGED_WAL.of(real),
-                        SideFile.DIVERGED_WAL.of(wal),
-                        Path.of(System.getProperty("user.home", "."))
-                                .toAbsolutePath()
-                                .resolve(unique),
-                        settings.pgpass.resolveSibling(unique))
-                .filter(Objects::nonNull)
-                .filter(place -> Stream.of(real, wal).noneMatch(Mounts.target(place)::startsWith))
-                .distinct()
-                .toList();
+    /// A container's own file system is deleted with the container, so it comes last.
+    private SidePlaces byPreference() {
+        Comparator<Path> order =
+                Comparator.comparing(
+                        place -> !isConfigured(place) && fileSystem(place).equals("overlay"));
+        return new SidePlaces(data, places().all().stream().sorted(order).toList());
     }
 
     /// Returns the type of the file system that has the path, or would get it; empty if unknown.
